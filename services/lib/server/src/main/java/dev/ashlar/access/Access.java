@@ -33,18 +33,20 @@ import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.common.dns.Names;
 
 /**
- * Whether this process asks for tokens, and what it shows to the others.
+ * Authentication settings of this process: whether it requires tokens, and which credentials it presents to its peers.
+ * The mode depends on {@code ASHLAR_AUTH}:
  *
  * <ol>
- *   <li>{@code on}, or a file of tokens and {@code auto}: it asks.
- *   <li>{@code off}: it asks for none, and warns when it can be reached from other machines. With the files it shows
- *       the token of the processes all the same, so that those which ask for tokens already trust it: the step before
- *       {@code on} in a cluster that must not stop.
- *   <li>{@code auto} without a file: it asks for none when it is bound to the loopback alone; else it does not start.
- *   <li>With settings that cannot be used no token is valid, until {@link #check} ends the start.
+ *   <li>{@code on}, or {@code auto} with a token file: tokens are required.
+ *   <li>{@code off}: no token is required, and a warning is logged if other machines can reach the API. If the token
+ *       files are set, the process still sends the peer token, so that peers which already require tokens accept it.
+ *       This is the step before {@code on} in a cluster that must keep running.
+ *   <li>{@code auto} without a token file: no token is required if the API is bound to a loopback address. Otherwise
+ *       the process refuses to start.
+ *   <li>With invalid settings, every token is rejected until {@link #check} aborts the startup.
  * </ol>
  *
- * <p>Any thread.
+ * <p>Thread-safe.
  */
 public final class Access implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Access.class);
@@ -65,9 +67,10 @@ public final class Access implements AutoCloseable {
     }
 
     /**
-     * With the certificates of a directory, or without any. Never fails: see {@link #check}.
+     * Returns these settings with the TLS certificates of a directory, if one is given. Errors are deferred to
+     * {@link #check}.
      *
-     * @param tlsDir with {@code tls.crt}, {@code tls.key} and {@code ca.crt}
+     * @param tlsDir the directory with {@code tls.crt}, {@code tls.key} and {@code ca.crt}
      */
     public Access withCertificates(Optional<String> tlsDir) {
         if (tlsDir.isEmpty() || !problem.isEmpty()) {
@@ -81,11 +84,11 @@ public final class Access implements AutoCloseable {
     }
 
     /**
-     * Decides and reads the files. Never fails: see {@link #check}.
+     * Selects the authentication mode and loads the token files. Errors are deferred to {@link #check}.
      *
      * @param setting {@code on}, {@code off} or {@code auto}
-     * @param tokensFile the tokens of clients
-     * @param peerTokenFile what the processes of the cluster show to each other
+     * @param tokensFile the file with the tokens of clients
+     * @param peerTokenFile the file with the token that the cluster's processes send to each other
      * @param httpHost the address that the API is bound to
      */
     public static Access of(
@@ -137,9 +140,9 @@ public final class Access implements AutoCloseable {
     }
 
     /**
-     * To be called before anything else of the start.
+     * Reports invalid authentication or TLS settings. Must be the first step of the startup.
      *
-     * @throws StartRefusedException when the settings cannot be used
+     * @throws StartRefusedException when the settings are invalid
      */
     public void check() {
         if (!problem.isEmpty()) {
@@ -147,22 +150,22 @@ public final class Access implements AutoCloseable {
         }
     }
 
-    /** Whether this process asks for tokens. */
+    /** Whether this process requires tokens. */
     public boolean isOn() {
         return on;
     }
 
-    /** Whose token a text is, without the throttle; empty when it is not valid. */
+    /** Looks up a bearer token, bypassing the login throttle. Returns empty if the token is invalid. */
     public Optional<Token> tokenOf(String text) {
         return on ? tokens().find(text) : Optional.of(Token.ANYONE);
     }
 
-    /** The login throttle, for a port without the {@link #filter}. */
+    /** The login throttle, for ports whose requests do not pass through the HTTP {@link #filter}. */
     public Authenticator authenticator() {
         return authenticator;
     }
 
-    /** The token with the name in a client's certificate; see {@link TokenTable#named}. */
+    /** Returns the token whose name matches the name in a client certificate; see {@link TokenTable#named}. */
     public Token tokenNamed(String name) {
         return tokens().named(name);
     }
@@ -172,7 +175,7 @@ public final class Access implements AutoCloseable {
         return on ? tokens().ofClients() : List.of();
     }
 
-    /** The access filter of this process; to be made its first route. */
+    /** Creates the access filter of this process. The caller must register it as the first route. */
     public AccessFilter filter(Rules rules, Origins origins) {
         return new AccessFilter(
                 on ? Optional.of(this::tokens) : Optional.empty(),
@@ -187,28 +190,31 @@ public final class Access implements AutoCloseable {
         return files.map(TokenFiles::tokens).orElse(TokenTable.EMPTY);
     }
 
-    /** Shows, in a request to another process of the cluster, that this is one too. Replaces the token of a client. */
+    /** Adds the peer token to a request to another process of the cluster, replacing any client token. */
     public void sign(MultiMap headers) {
         if (files.isPresent()) {
             headers.set(HttpHeaders.AUTHORIZATION, "Bearer " + files.get().peerToken());
         }
     }
 
-    /** As {@link #sign(MultiMap)}, over TLS when this process has certificates. To be called last. */
+    /**
+     * Adds the peer token to a request, and enables TLS if this process has certificates. Call it after all other
+     * options are set.
+     */
     public RequestOptions sign(RequestOptions request) {
         MultiMap headers = request.getHeaders() == null ? MultiMap.caseInsensitiveMultiMap() : request.getHeaders();
         sign(headers);
         return request.setHeaders(headers).setSsl(certificates.isPresent());
     }
 
-    /** What shows on the Raft port that this is a process of the cluster; empty without tokens. */
+    /** The hash of the peer token, which authenticates this process on the Raft port; empty without tokens. */
     public String peerProof() {
         return files.map(known -> TokenTable.proof(known.peerToken())).orElse("");
     }
 
     /**
-     * Whether a process may use the Raft port with its {@link #peerProof}. Versions before data format 3 show none, so none is
-     * needed until the cluster is finalized.
+     * Whether a process that sent this {@link #peerProof} may use the Raft port. Versions before data format 3 send no
+     * proof, so none is required until the cluster is finalized at that format.
      *
      * @param dataFormat the format at which the cluster is finalized
      */
@@ -216,33 +222,36 @@ public final class Access implements AutoCloseable {
         return !on || dataFormat < FORMAT_WITH_PEER_PROOFS || tokens().isPeerProof(proof);
     }
 
-    /** The rules that {@link #request}, {@link #exchange} and the {@link #filter} follow. */
+    /**
+     * The rules for HTTP calls between peers, which {@link #request}, {@link #exchange} and the {@link #filter} apply.
+     */
     public PeerRules peers() {
         return peers;
     }
 
-    /** A client for the other processes, which shows them the certificate of this one. */
+    /** Creates an HTTP client for calls to peers. With TLS, it presents this process's certificate. */
     public HttpClient client(Vertx vertx, HttpClientOptions options) {
         return vertx.createHttpClient(
                 certificates.map(known -> known.client(options)).orElse(options));
     }
 
     /**
-     * A request to another process of the cluster, {@linkplain #sign(RequestOptions) signed}, by the {@link PeerRules}.
+     * Opens a request to another process of the cluster, with the {@linkplain #sign(RequestOptions) peer token} and
+     * following the {@link PeerRules}.
      *
-     * <p>On an event loop. Other threads must {@link #exchange}: they could be too late for a response that is there at
-     * once.
+     * <p>Must be called on an event loop. Other threads must use {@link #exchange}, since a fast response could arrive
+     * before they have attached their handlers.
      *
-     * @return fails when the other process cannot be reached, and when the client is closed
+     * @return a future that fails if the peer is unreachable or the client is closed
      */
     public Future<HttpClientRequest> request(HttpClient client, RequestOptions request) {
         return peers.open(client, sign(request), Function.identity());
     }
 
     /**
-     * As {@link #request}, and sends it and reads the whole response. Any thread.
+     * Sends a request to a peer as {@link #request} does, and reads the whole response. Thread-safe.
      *
-     * @param body empty for none
+     * @param body the request body; may be empty
      */
     public Future<HttpAnswer> exchange(HttpClient client, RequestOptions request, Buffer body) {
         return peers.open(client, sign(request), open -> HttpAnswer.of(open, body));
@@ -253,7 +262,7 @@ public final class Access implements AutoCloseable {
         return certificates;
     }
 
-    /** How the processes of the cluster are called: {@code http://} or {@code https://}. */
+    /** The URL scheme for calls to peers: {@code http://} or {@code https://}. */
     public String scheme() {
         return certificates.isPresent() ? "https://" : "http://";
     }

@@ -10,15 +10,14 @@ import io.vertx.core.http.HttpClientRequest;
 import dev.ashlar.access.peer.Responses;
 
 /**
- * The response of another process, with the whole body.
+ * A fully buffered HTTP response from another process.
  *
- * <p>The body of a response must be asked for before the event loop has read it, or it seems to be empty. So request,
- * response and body are bound to each other on the event loop: the thread that asks may be any, and may be slow. A body
- * that stops half way, as when the other machine is gone, fails after {@link #BODY_TIMEOUT_MS}: the timeout of a
- * request is for the head of its response.
+ * <p>Vert.x discards body bytes that arrive before a handler is attached, so the body would appear empty. This class
+ * therefore attaches all handlers on the event loop, and the calling thread may be arbitrarily slow. A request's own
+ * timeout covers only the response headers, so a body that stalls fails after {@link #BODY_TIMEOUT_MS}.
  */
 public record HttpAnswer(int status, MultiMap headers, Buffer body) {
-    /** How long the body of a response may take after its head, in milliseconds. */
+    /** Time allowed for the response body after the headers have arrived, in milliseconds. */
     static final long BODY_TIMEOUT_MS = 10_000;
 
     /** Whether this is an error that does not come from an Ashlar process, and so leaves the outcome unknown. */
@@ -27,10 +26,10 @@ public record HttpAnswer(int status, MultiMap headers, Buffer body) {
     }
 
     /**
-     * Sends a request and reads the response. Any thread.
+     * Sends a request and reads the whole response. Thread-safe.
      *
-     * @param request as {@link io.vertx.core.http.HttpClient#request} gives it, which completes on an event loop
-     * @param body empty for none
+     * @param request the result of {@link io.vertx.core.http.HttpClient#request}, which completes on an event loop
+     * @param body the request body; may be empty
      */
     public static Future<HttpAnswer> of(Future<HttpClientRequest> request, Buffer body) {
         return of(request, body, BODY_TIMEOUT_MS);
@@ -40,15 +39,15 @@ public record HttpAnswer(int status, MultiMap headers, Buffer body) {
         return request.compose(open -> of(open, body, bodyTimeoutMs));
     }
 
-    /** As the other one, on the event loop of the request. */
+    /** Sends an open request and reads the whole response. Must be called on the request's event loop. */
     public static Future<HttpAnswer> of(HttpClientRequest open, Buffer body) {
         return of(open, body, BODY_TIMEOUT_MS);
     }
 
     private static Future<HttpAnswer> of(HttpClientRequest open, Buffer body, long bodyTimeoutMs) {
-        return (body.length() == 0 ? open.send() : open.send(body)).compose(answer -> answer.body()
+        return (body.length() == 0 ? open.send() : open.send(body)).compose(response -> response.body()
                 .timeout(bodyTimeoutMs, TimeUnit.MILLISECONDS)
                 .onFailure(late -> open.reset())
-                .map(bytes -> new HttpAnswer(answer.statusCode(), answer.headers(), bytes)));
+                .map(bytes -> new HttpAnswer(response.statusCode(), response.headers(), bytes)));
     }
 }

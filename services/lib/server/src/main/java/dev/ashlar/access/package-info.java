@@ -1,5 +1,6 @@
 /**
- * Who may call a process, and how much it takes on at once. The store and the coordinator put a
- * {@link dev.ashlar.access.filter.AccessFilter} in front of all their routes; nothing here knows what a route does.
+ * Access control and overload protection. The store and the coordinator put an
+ * {@link dev.ashlar.access.filter.AccessFilter} in front of all their routes. This package does not know what the
+ * routes do.
  */
 package dev.ashlar.access;

@@ -13,7 +13,7 @@ import io.vertx.core.http.HttpServerRequest;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 
-/** Form in which bodies are taken: whole, and not encoded. */
+/** Checks that a request body is complete (no partial {@code Content-Range}) and has no content coding. */
 public final class BodyForm {
     /**
      * The content codings of IANA's registry, and common ones outside it. Any other {@code Content-Encoding} is ignored:
@@ -29,8 +29,8 @@ public final class BodyForm {
     private BodyForm() {}
 
     /**
-     * Why a body would be misunderstood: it is encoded, which nobody could tell a reader later, or it is a part of a
-     * value, which would replace the whole.
+     * Returns the error for a request whose body must not be stored. An encoded body is refused because later readers
+     * would not learn its encoding, and a partial body because it would replace the whole value.
      */
     public static Optional<ApiException> refusal(HttpServerRequest request) {
         Optional<String> coding = coding(request.headers());
@@ -51,7 +51,7 @@ public final class BodyForm {
         return Optional.empty();
     }
 
-    /** The first content coding that the headers name. */
+    /** Returns the first known content coding in the {@code Content-Encoding} headers. */
     static Optional<String> coding(MultiMap headers) {
         if (!headers.contains(HttpHeaders.CONTENT_ENCODING)) {
             return Optional.empty();
@@ -66,7 +66,7 @@ public final class BodyForm {
         return Optional.empty();
     }
 
-    /** Whether the headers have a {@code Content-Range} that is not the whole value. */
+    /** Whether a {@code Content-Range} header covers less than the whole value. */
     static boolean isPart(MultiMap headers) {
         if (!headers.contains(HttpHeaders.CONTENT_RANGE)) {
             return false;
@@ -75,7 +75,7 @@ public final class BodyForm {
         return !headers.getAll(HttpHeaders.CONTENT_RANGE).stream().allMatch(range -> isWhole(range.strip(), length));
     }
 
-    /** @param length of the body; null for a chunked one */
+    /** Whether a byte range covers the whole value. {@code length} is the Content-Length, or null if chunked. */
     private static boolean isWhole(String range, String length) {
         Matcher bytes = FROM_THE_START.matcher(range);
         if (!bytes.matches()) {

@@ -9,47 +9,46 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
 
 /**
- * Headers that keep caches from answering for the cluster: {@code Date}, and {@code Cache-Control: no-store}. Without
- * the second a cache may keep a 200 or 404 for a time of its own choice, and a read behind it misses a write. Any
- * thread.
+ * The response headers {@code Date} and {@code Cache-Control: no-store}. Without {@code no-store}, an HTTP cache may
+ * keep a 200 or 404 for as long as it chooses, and reads through that cache would miss later writes. Thread-safe.
  */
 public final class CacheHeaders {
     private static final CharSequence NO_STORE = HttpHeaders.createOptimized("no-store");
-    // The form of RFC 9110; that of the JDK for RFC 1123 has days of one digit.
-    private static final DateTimeFormatter FORM = DateTimeFormatter.ofPattern(
+    // The date format of RFC 9110. The JDK's RFC 1123 formatter does not pad the day to two digits.
+    private static final DateTimeFormatter DATE_FORMAT = DateTimeFormatter.ofPattern(
                     "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
             .withZone(ZoneOffset.UTC);
 
-    private static volatile Second now = Second.of(0);
+    private static volatile CachedDate now = CachedDate.of(0);
 
-    private record Second(long epochS, CharSequence text, String lines) {
-        static Second of(long epochS) {
-            String date = FORM.format(Instant.ofEpochSecond(epochS));
-            return new Second(
+    private record CachedDate(long epochS, CharSequence text, String lines) {
+        static CachedDate of(long epochS) {
+            String date = DATE_FORMAT.format(Instant.ofEpochSecond(epochS));
+            return new CachedDate(
                     epochS, HttpHeaders.createOptimized(date), "\r\ndate: " + date + "\r\ncache-control: no-store");
         }
     }
 
     private CacheHeaders() {}
 
-    /** Sets both. A route whose answers may be kept replaces {@code Cache-Control}. */
+    /** Sets {@code Date} and {@code Cache-Control}. A route with cacheable responses overrides the latter. */
     public static void set(HttpServerResponse response) {
-        response.headers().set(HttpHeaders.DATE, second().text).set(HttpHeaders.CACHE_CONTROL, NO_STORE);
+        response.headers().set(HttpHeaders.DATE, currentDate().text).set(HttpHeaders.CACHE_CONTROL, NO_STORE);
     }
 
-    /** Both as lines of a head, each behind a line break. */
+    /** Returns {@code Date} and {@code Cache-Control} as raw HTTP header lines, each preceded by CRLF. */
     public static String lines() {
-        return second().lines;
+        return currentDate().lines;
     }
 
-    /** One text a second, which all answers share. */
-    private static Second second() {
+    /** Returns the current {@code Date} header, which is formatted once per second and cached. */
+    private static CachedDate currentDate() {
         long epochS = System.currentTimeMillis() / 1_000;
-        Second second = now;
-        if (second.epochS != epochS) {
-            second = Second.of(epochS);
-            now = second;
+        CachedDate cached = now;
+        if (cached.epochS != epochS) {
+            cached = CachedDate.of(epochS);
+            now = cached;
         }
-        return second;
+        return cached;
     }
 }

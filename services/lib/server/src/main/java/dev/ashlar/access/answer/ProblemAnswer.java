@@ -12,11 +12,11 @@ import io.vertx.core.http.HttpServerResponse;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 
-/** Errors as {@code application/problem+json} (RFC 9457). On the event loop of the request. */
+/** Writes error responses as {@code application/problem+json} (RFC 9457). Runs on the request's event loop. */
 public final class ProblemAnswer {
     public static final String MEDIA_TYPE = "application/problem+json";
 
-    /** Prefix of the type of every problem. */
+    /** Common prefix of the {@code type} URIs in error responses. */
     public static final String TYPE = "https://ashlar.dev/problems/";
 
     private static final CharSequence OPTIMIZED_TYPE = HttpHeaders.createOptimized(MEDIA_TYPE);
@@ -25,12 +25,14 @@ public final class ProblemAnswer {
 
     private ProblemAnswer() {}
 
-    /** Names a kind of problem. Clients compare it, so it stays; docs/errors.md is its documentation. */
+    /**
+     * Returns the {@code type} URI of an error code, as listed in docs/errors.md. Clients match on it: keep it stable.
+     */
     public static String type(ErrorCode code) {
         return TYPE + code.code();
     }
 
-    /** The body. Also the response of a REST endpoint. */
+    /** Builds the JSON body of an error response. REST endpoints use it too. */
     public static String body(ErrorCode code, String detail) {
         StringBuilder out = new StringBuilder(256);
         out.append("{\"type\":\"").append(type(code)).append("\",\"title\":");
@@ -46,7 +48,7 @@ public final class ProblemAnswer {
         out.append('"');
     }
 
-    /** Seconds for {@code Retry-After}, at least one; -1 for none. */
+    /** Returns the value of {@code Retry-After} in seconds, at least 1; or -1 if the header is to be omitted. */
     private static long retryAfterS(ApiException problem) {
         boolean always =
                 switch (problem.code()) {
@@ -56,12 +58,12 @@ public final class ProblemAnswer {
         return always ? Math.max(1, (problem.retryAfterMs() + 999) / 1000) : -1;
     }
 
-    /** Responds with a problem; does nothing when the request already has a response. */
+    /** Sends an error response, unless the response has already ended or the connection is closed. */
     public static void send(HttpServerRequest request, ApiException problem) {
         send(request, problem, "");
     }
 
-    /** The same; {@code members} are further members of the body, as JSON without braces, or empty. */
+    /** Sends an error response with extra JSON fields. {@code members} has them without braces, and may be empty. */
     public static void send(HttpServerRequest request, ApiException problem, String members) {
         HttpServerResponse response = request.response();
         if (response.ended() || response.closed()) {
@@ -69,7 +71,7 @@ public final class ProblemAnswer {
         }
         int status = problem.code().status();
         if ((status == 429 || status == 503) && isEventSource(request)) {
-            comeAgain(response, problem);
+            sendEmptyEventStream(response, problem);
             return;
         }
         String text = body(problem.code(), String.valueOf(problem.getMessage()));
@@ -87,7 +89,7 @@ public final class ProblemAnswer {
         }
     }
 
-    /** Sets the headers that tell a client what to do about a problem. */
+    /** Sets {@code Retry-After} and {@code WWW-Authenticate} on an error response, where they apply. */
     public static void advise(HttpServerRequest request, ApiException problem) {
         long retryAfterS = retryAfterS(problem);
         if (retryAfterS >= 0) {
@@ -97,8 +99,8 @@ public final class ProblemAnswer {
     }
 
     /**
-     * Whether an {@code EventSource} of a browser asks: no other client, nor another call of a browser, sends all
-     * three.
+     * Whether the request comes from a browser's {@code EventSource}. No other client sends this combination of
+     * {@code Accept}, {@code Cache-Control} and {@code User-Agent}.
      */
     private static boolean isEventSource(HttpServerRequest request) {
         MultiMap headers = request.headers();
@@ -108,23 +110,23 @@ public final class ProblemAnswer {
     }
 
     /**
-     * Ends an event stream before its first event. An {@code EventSource} connects again after the end of a stream, but
-     * never after a status other than 200 (WHATWG HTML, section 9.2.3).
+     * Makes an {@code EventSource} retry, by responding with an event stream that has no events. Browsers reconnect
+     * after a stream ends, but never after a status other than 200 (WHATWG HTML, section 9.2.3).
      */
-    private static void comeAgain(HttpServerResponse response, ApiException problem) {
+    private static void sendEmptyEventStream(HttpServerResponse response, ApiException problem) {
         String why = String.valueOf(problem.getMessage()).replaceAll("[\\r\\n]+", " ");
         response.putHeader(HttpHeaders.CONTENT_TYPE, EVENT_STREAM)
                 .end("retry: " + 1_000 * retryAfterS(problem) + "\n: "
                         + problem.code().code() + ": " + why + "\n\n");
     }
 
-    /** Says what kind of token is missing, or what is wrong with the one that was shown (RFC 6750, section 3). */
+    /** Sets {@code WWW-Authenticate} for a token that is missing, invalid or insufficient (RFC 6750, section 3). */
     private static void challenge(HttpServerRequest request, ErrorCode code) {
-        boolean shown = request.headers().contains(HttpHeaders.AUTHORIZATION);
+        boolean hasToken = request.headers().contains(HttpHeaders.AUTHORIZATION);
         String error =
                 switch (code) {
-                    case UNAUTHENTICATED -> shown ? ", error=\"invalid_token\"" : "";
-                    case FORBIDDEN -> shown ? ", error=\"insufficient_scope\"" : null;
+                    case UNAUTHENTICATED -> hasToken ? ", error=\"invalid_token\"" : "";
+                    case FORBIDDEN -> hasToken ? ", error=\"insufficient_scope\"" : null;
                     default -> null;
                 };
         if (error != null) {
@@ -133,25 +135,26 @@ public final class ProblemAnswer {
     }
 
     /**
-     * To be called before the response to a request whose body nobody reads: what still comes is thrown away. Unless that
-     * is little, the connection ends with the response, but not at once: that would reset it before the client has read
-     * the response.
+     * Discards the unread body of a request. Call it before sending the response. Unless the body is small, the
+     * connection is closed after a short delay: an immediate close would reset it before the client has read the
+     * response.
      */
     public static void discardBody(Vertx vertx, HttpServerRequest request) {
         if (request.isEnded()) {
             return;
         }
         request.handler(discarded -> {});
-        if (!isShort(request)) {
+        if (!hasSmallBody(request)) {
             request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
             vertx.setTimer(CLOSE_AFTER_MS, timer -> request.connection().close());
         }
     }
 
     /**
-     * Whether at most a little is still to come. A client that waits for 100 may send its body after a refusal, or not.
+     * Whether the request body is known to be small. With {@code Expect: 100-continue} its size is unknown, since the
+     * client may or may not send it after an error response.
      */
-    private static boolean isShort(HttpServerRequest request) {
+    private static boolean hasSmallBody(HttpServerRequest request) {
         if (request.headers().contains(HttpHeaders.TRANSFER_ENCODING)
                 || request.headers().contains(HttpHeaders.EXPECT)) {
             return false;

@@ -9,13 +9,13 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
- * Problems for requests that reach no route: those to an address that nobody serves, and those that the router refuses
- * before it looks for a route, such as {@code OPTIONS *} and a request without a {@code Host}. On event loops.
+ * Error responses for requests that match no route: those for an unknown path, and those that the router rejects before
+ * matching, such as {@code OPTIONS *} or a request without {@code Host}. Runs on event loops.
  */
 public final class UnroutedRequests {
     private UnroutedRequests() {}
 
-    /** Registers the last route, and the first one for failures: that of the framework answers without a body. */
+    /** Registers a catch-all route, and a failure handler that precedes Quarkus's, whose responses have no body. */
     public static void register(Router router) {
         router.route()
                 .order(Integer.MAX_VALUE)
@@ -36,7 +36,7 @@ public final class UnroutedRequests {
                 routing.request(), status == 404 ? nothingHere(routing.request()) : notValid(routing.failure()));
     }
 
-    /** The problem of an address that nobody serves. Clients tell it from a missing key by its text. */
+    /** The 404 error for an unknown path. Clients distinguish it from a missing key by its message. */
     public static ApiException nothingHere(HttpServerRequest request) {
         return new ApiException(
                 ErrorCode.NOT_FOUND,

@@ -1,5 +1,5 @@
 /**
- * What the answers of all processes have in common: errors as problems (RFC 9457), and headers that say how fresh an
- * answer is. Routes of the stores and the coordinators call it, on event loops; it decides about no request.
+ * Common parts of the HTTP responses of all processes: error bodies (RFC 9457) and cache headers. The routes of stores
+ * and coordinators call this package on event loops. It does not decide whether a request is served.
  */
 package dev.ashlar.access.answer;

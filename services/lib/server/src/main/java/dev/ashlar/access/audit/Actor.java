@@ -14,19 +14,19 @@ import dev.ashlar.access.token.Token;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * The sender of a request, as events and logs name it. Has no secret.
+ * The sender of a request, as events and logs name it. Contains no secret.
  *
- * @param token name of the cluster's token; empty when the request has no valid one, or the cluster has no tokens
+ * @param token name of the request's token; empty when the request has no valid one, or the cluster has no tokens
  * @param user name of the user who is logged in to etcd's API; empty when there is none
  * @param address address of the client
  */
 public record Actor(String token, String user, String address) {
-    /** Names the client in a request that a coordinator relays with its own token. Trusted only from a peer. */
+    /** Header that identifies the original client of a request that a coordinator relays. Trusted only from a peer. */
     public static final String HEADER = "Ashlar-Actor";
 
     private static final String SCHEME = "Bearer ";
 
-    /** The sender of a request to the HTTP API. Hashes the token, so it is not for every request of a fast path. */
+    /** Identifies the sender of an HTTP request. Hashes the token, so avoid it on fast paths. */
     public static Actor of(Access access, HttpServerRequest request) {
         Optional<Token> token = access.tokenOf(bearerToken(request));
         return Optional.ofNullable(request.getHeader(HEADER))
@@ -40,7 +40,7 @@ public record Actor(String token, String user, String address) {
                                 .orElse("")));
     }
 
-    /** The text of a request's token; empty when it has none. */
+    /** Returns the bearer token of a request, or an empty string. */
     public static String bearerToken(HttpServerRequest request) {
         return Optional.ofNullable(request.getHeader(HttpHeaders.AUTHORIZATION))
                 .filter(value -> value.regionMatches(true, 0, SCHEME, 0, SCHEME.length()))
@@ -48,7 +48,7 @@ public record Actor(String token, String user, String address) {
                 .orElse("");
     }
 
-    /** The value of {@link #HEADER}. */
+    /** Encodes the token name and the client address as the value of {@link #HEADER}. */
     public String toHeader() {
         return URLEncoder.encode(token, UTF_8) + "@" + URLEncoder.encode(address, UTF_8);
     }
@@ -64,12 +64,12 @@ public record Actor(String token, String user, String address) {
         }
     }
 
-    /** Adds the fields {@code token}, {@code user} and {@code client} to a line. */
+    /** Adds the fields {@code token}, {@code user} and {@code client} to a log line. */
     public LogLine addTo(LogLine line) {
         return line.add("token", token).add("user", user).add("client", address);
     }
 
-    /** The sender within a sentence, such as "token alice at 10.0.0.7". */
+    /** Describes the sender for use in a message, such as "token alice at 10.0.0.7". */
     public String words() {
         String name = token.isEmpty()
                 ? user.isEmpty() ? "an anonymous client" : "user " + LogLine.escape(user)

@@ -7,7 +7,7 @@ import java.util.HexFormat;
  * terminal: anything but a plain word is quoted, with escapes as in JSON for all characters outside of printable ASCII.
  */
 public final class LogLine {
-    /** A longer value is cut, and ends with three dots. */
+    /** Maximum length of a logged value. A longer value is truncated and ends with "...". */
     static final int VALUE_CHARS_MAX = 256;
 
     private final StringBuilder line = new StringBuilder(256);
@@ -24,7 +24,7 @@ public final class LogLine {
         return add(name, Long.toString(value));
     }
 
-    /** A value in the form that it has in a line, for use within a sentence. */
+    /** Truncates, quotes and escapes a value for logging. Also usable within a free-text message. */
     public static String escape(String value) {
         String cut = value.length() > VALUE_CHARS_MAX ? value.substring(0, VALUE_CHARS_MAX) + "..." : value;
         if (!cut.isEmpty() && cut.chars().allMatch(c -> c > ' ' && c <= '~' && c != '"' && c != '\\' && c != '=')) {

@@ -1,2 +1,5 @@
-/** Parts of the audit trail that stores and coordinators share: who sent a request, and log lines with users' text. */
+/**
+ * Parts of the audit log that stores and coordinators share: the identity of a request's sender, and the escaping of
+ * user input in log lines.
+ */
 package dev.ashlar.access.audit;

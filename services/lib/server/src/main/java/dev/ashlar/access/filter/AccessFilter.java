@@ -21,22 +21,22 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
- * In front of all routes: nothing is served that has not passed here.
+ * Authenticates and authorizes every HTTP request before it reaches a route.
  *
  * <ol>
  *   <li>A request for another cluster is refused ({@link PeerRules}), before its token can count as a failed login.
- *   <li>A process that asks for no tokens lets everything pass but changes by pages of other {@link Origins}; its
- *       address is the loopback, or somebody said so by name.
- *   <li>What needs nothing passes.
- *   <li>No token, or one that is not valid: 401. Too many of those from one address: 429, whatever it shows.
- *   <li>The token does not permit what the {@link Rules} say that is needed: 403.
- *   <li>With certificates between the processes, a peer must have shown one too.
+ *   <li>With authentication off, every request passes, except writes by web pages of other {@link Origins}. The process
+ *       is then bound to a loopback address, or the operator has turned authentication off explicitly.
+ *   <li>A request that needs no permission passes without a token.
+ *   <li>A missing or invalid token gets 401. After too many invalid tokens, the client's address gets 429.
+ *   <li>A token that lacks the permission which the {@link Rules} require gets 403.
+ *   <li>With mutual TLS between the processes, a peer must also have presented a certificate.
  * </ol>
  *
- * <p>On event loops; never blocks. The text of a token is not logged; {@link CachedCredential} keeps it.
+ * <p>Runs on event loops and never blocks. Token secrets are never logged; only {@link CachedCredential} retains them.
  */
 public final class AccessFilter {
-    /** Before every other route. */
+    /** Route order that places the access filter before every other route. */
     public static final int ORDER = Integer.MIN_VALUE;
 
     private static final String KEYS = "/v1/kv/";
@@ -56,11 +56,11 @@ public final class AccessFilter {
     private final LongAdder forbidden = new LongAdder();
 
     /**
-     * Lets nothing pass yet: {@link #handle} is to be made the first route.
+     * Creates the filter. The caller must register {@link #handle} as the first route.
      *
-     * @param tokens the valid ones, asked for each request; empty when this process asks for none
-     * @param peersShowCertificates whether a peer must have shown a certificate in its TLS handshake
-     * @param origins whose pages may change something while no tokens are asked for
+     * @param tokens supplies the valid tokens for each request; empty if authentication is off
+     * @param peersShowCertificates whether a peer must present a certificate in its TLS handshake
+     * @param origins the web origins that may send writes while authentication is off
      */
     public AccessFilter(
             Optional<Supplier<TokenTable>> tokens,
@@ -78,10 +78,10 @@ public final class AccessFilter {
     }
 
     /**
-     * For routes that find keys in their body: refuses what the token of the request does not permit. A body may take
-     * longer than its token is valid, so what counts is what the token permits now. On the event loop of the request.
+     * Checks a permission for a route that finds its keys in the request body. The token is looked up again, since it
+     * may have been revoked while the body was arriving. Must be called on the request's event loop.
      *
-     * @throws ApiException {@code forbidden}; {@code unauthenticated} when the token is gone
+     * @throws ApiException {@code forbidden}; {@code unauthenticated} if the token has been revoked
      */
     public void require(HttpServerRequest request, Permission need) {
         if (!permits(request, need)) {
@@ -90,19 +90,20 @@ public final class AccessFilter {
     }
 
     /**
-     * Whether the token of a request permits something, for routes that leave out what it does not. On the event loop of
-     * the request.
+     * Whether the request's token has a permission, for routes that filter their results instead of failing. Must be
+     * called on the request's event loop.
      *
-     * @throws ApiException {@code unauthenticated} when the token is gone
+     * @throws ApiException {@code unauthenticated} if the token has been revoked
      */
     public boolean permits(HttpServerRequest request, Permission need) {
         return tokens.isEmpty()
-                || need.isMetBy(tokenNow(request, tokens.get().get()).orElseThrow(AccessFilter::gone));
+                || need.isMetBy(currentToken(request, tokens.get().get()).orElseThrow(AccessFilter::tokenRevoked));
     }
 
     /**
-     * Whether a request that comes from no web page would surely pass: its connection has passed with the same token of a client
-     * before, and the token permits this. False decides nothing: the request must then come through {@link #handle}.
+     * Fast-path authorization for a request that does not come from a browser. Returns true if authentication is off,
+     * or if this connection has already authenticated with the same client token and that token has the permission.
+     * False is not a refusal: the request must then go through {@link #handle}.
      */
     public boolean passesAgain(Channel channel, Optional<String> authorization, Permission need) {
         if (tokens.isEmpty()) {
@@ -111,14 +112,14 @@ public final class AccessFilter {
         CachedCredential before = channel.attr(ACCEPTED).get();
         return before != null
                 && authorization.isPresent()
-                && before.isAgain(tokens.get().get().edition(), authorization.get())
+                && before.matches(tokens.get().get().edition(), authorization.get())
                 && !before.token().isPeer()
                 && need.isMetBy(before.token());
     }
 
     /**
-     * Whether another process of the cluster sent a request that has passed; anybody may have while no tokens are asked
-     * for.
+     * Whether an accepted request came from another process of the cluster. With authentication off, every sender
+     * counts as a peer.
      */
     public static boolean isPeer(HttpServerRequest request) {
         if (request.connection() instanceof ConnectionBase connection) {
@@ -129,59 +130,58 @@ public final class AccessFilter {
     }
 
     /**
-     * Whose token a request shows, by what is valid now; empty when it is gone. A connection has one request at a time,
-     * so what was found stands at the connection, and is looked up again only when the valid tokens have changed.
+     * Returns the request's token, or empty if it is no longer valid. The result is cached on the connection, which
+     * serves one request at a time, and is looked up again when the header or the token table changes.
      */
-    private static Optional<Token> tokenNow(HttpServerRequest request, TokenTable table) {
+    private static Optional<Token> currentToken(HttpServerRequest request, TokenTable table) {
         String header = request.getHeader(HttpHeaders.AUTHORIZATION);
         if (header == null) {
             return Optional.empty();
         }
         if (request.connection() instanceof ConnectionBase connection) {
             CachedCredential accepted = connection.channel().attr(ACCEPTED).get();
-            if (accepted != null && accepted.isAgain(table.edition(), header)) {
+            if (accepted != null && accepted.matches(table.edition(), header)) {
                 return Optional.of(accepted.token());
             }
         }
         Optional<Token> token = find(table, header);
-        token.ifPresent(found -> noteAccepted(request, new CachedCredential(table.edition(), header, found)));
+        token.ifPresent(found -> cacheCredential(request, new CachedCredential(table.edition(), header, found)));
         return token;
     }
 
-    private static ApiException gone() {
+    private static ApiException tokenRevoked() {
         return new ApiException(ErrorCode.UNAUTHENTICATED, "the token is no longer valid");
     }
 
-    /** Requests refused with 401 since the start. */
+    /** Number of requests refused with 401 since the process started. */
     public long unauthenticated() {
         return withoutToken.sum() + authenticator.invalid();
     }
 
-    /** Requests refused with 403 since the start. */
+    /** Number of requests refused with 403 since the process started. */
     public long forbidden() {
         return forbidden.sum();
     }
 
-    /** Requests refused with 429 since too many tokens were tried. */
+    /** Number of requests refused with 429 because their address had sent too many invalid tokens. */
     public long slowed() {
         return authenticator.throttled();
     }
 
-    /** The first route. */
+    /** Checks a request, and either passes it to the next route or sends an error response. */
     public void handle(RoutingContext routing) {
         HttpServerRequest request = routing.request();
         CacheHeaders.set(request.response());
         try {
             peers.admit(request);
-            oneHost(request);
+            requireSingleHost(request);
             String path = path(routing);
             if (tokens.isPresent()) {
                 check(request, path, tokens.get().get());
-            } else if (peersShowCertificates && isInternal(path) && !showsCertificate(request)) {
+            } else if (peersShowCertificates && isInternal(path) && !hasClientCertificate(request)) {
                 throw forbidden(PEER);
             } else {
-                // A page has no token of this cluster; where none is asked for, its browser is all that can tell it
-                // apart.
+                // Without tokens, only the headers that browsers add can identify a cross-origin request.
                 origins.check(request);
             }
             routing.next();
@@ -190,31 +190,34 @@ public final class AccessFilter {
         }
     }
 
-    /** Refuses a request with two hosts: a proxy in front may have gone by the other one (RFC 9112, section 3.2). */
-    private static void oneHost(HttpServerRequest request) {
+    /**
+     * Refuses a request with several {@code Host} headers, since a proxy may have routed it by a different one (RFC
+     * 9112, section 3.2).
+     */
+    private static void requireSingleHost(HttpServerRequest request) {
         if (request.headers().getAll(HttpHeaders.HOST).size() > 1) {
             throw new ApiException(ErrorCode.INVALID_ARGUMENT, "the request has more than one Host header");
         }
     }
 
     /**
-     * The path as the routes will see it: folded, but for keys and the names of locks, in which {@code //} and
-     * {@code ..} are like any other characters. A path that is checked in one spelling and served in another would be a
-     * hole: the name of a lock that leads out of the locks when it is folded is refused. (Keys are never folded: their
-     * route is the first one behind this, and takes whatever begins like a key.)
+     * Returns the path as the routes will see it. Paths are normalized, except for keys and lock names, in which
+     * {@code //} and {@code ..} are ordinary characters. Authorizing one spelling and serving another would bypass
+     * access control, so a lock path is refused if its normalized form leaves {@code /v1/locks/}. Keys need no such
+     * check: their route comes first and takes every path with their prefix.
      *
-     * @throws ApiException {@code invalid_argument} when the two spellings are different routes
+     * @throws ApiException {@code invalid_argument} if the raw and the normalized path belong to different routes
      */
     private static String path(RoutingContext routing) {
         String raw = routing.request().path();
         if (raw != null && KeyspacePath.plain(raw).startsWith(KEYS)) {
             return raw;
         }
-        String folded = folded(routing);
+        String normalized = normalized(routing);
         if (raw == null || !raw.startsWith(LOCKS)) {
-            return folded;
+            return normalized;
         }
-        if (folded.startsWith(LOCKS)) {
+        if (normalized.startsWith(LOCKS)) {
             return raw;
         }
         throw new ApiException(
@@ -222,7 +225,7 @@ public final class AccessFilter {
                 "the path leads out of " + LOCKS + "; in the name of a lock write the '/' behind '..' as %2F");
     }
 
-    private static String folded(RoutingContext routing) {
+    private static String normalized(RoutingContext routing) {
         try {
             return routing.normalizedPath();
         } catch (IllegalArgumentException badEscape) {
@@ -236,7 +239,7 @@ public final class AccessFilter {
         String header = request.getHeader(HttpHeaders.AUTHORIZATION);
         if (header == null) {
             if (need(request, path) instanceof Permission.Nothing) {
-                noteAccepted(request, CachedCredential.NOTHING);
+                cacheCredential(request, CachedCredential.NO_TOKEN);
                 return;
             }
             withoutToken.increment();
@@ -245,17 +248,17 @@ public final class AccessFilter {
         CachedCredential before = request.connection() instanceof ConnectionBase connection
                 ? connection.channel().attr(ACCEPTED).get()
                 : null;
-        if (before != null && before.isAgain(table.edition(), header)) {
+        if (before != null && before.matches(table.edition(), header)) {
             permit(request, path, before.token());
             return;
         }
         Token token = authenticator.authenticate(address(request), find(table, header));
         permit(request, path, token);
-        noteAccepted(request, new CachedCredential(table.edition(), header, token));
+        cacheCredential(request, new CachedCredential(table.edition(), header, token));
     }
 
     private void permit(HttpServerRequest request, String path, Token token) {
-        if (token.isPeer() && peersShowCertificates && !showsCertificate(request)) {
+        if (token.isPeer() && peersShowCertificates && !hasClientCertificate(request)) {
             throw forbidden(PEER);
         }
         if (!token.isAdmin() || isInternal(path)) {
@@ -267,10 +270,10 @@ public final class AccessFilter {
     }
 
     /**
-     * Asks once more, for a response that lasts: why its request would be refused now, since its token is gone or
-     * permits less. Empty when it would pass. On its event loop.
+     * Authorizes a long-running response, such as a watch, again. Returns the error if its token has since been revoked
+     * or has lost the permission, and empty otherwise. Must be called on the request's event loop.
      *
-     * @param path as it was checked when the request came
+     * @param path the path that was authorized when the request arrived
      */
     public Optional<ApiException> refusalNow(HttpServerRequest request, String path) {
         if (tokens.isEmpty()) {
@@ -280,9 +283,9 @@ public final class AccessFilter {
         if (need instanceof Permission.Nothing) {
             return Optional.empty();
         }
-        Optional<Token> shown = tokenNow(request, tokens.get().get());
+        Optional<Token> shown = currentToken(request, tokens.get().get());
         if (shown.isEmpty()) {
-            return Optional.of(gone());
+            return Optional.of(tokenRevoked());
         }
         boolean permitted = shown.get().isAdmin() && !isInternal(path) || need.isMetBy(shown.get());
         return permitted
@@ -290,14 +293,14 @@ public final class AccessFilter {
                 : Optional.of(new ApiException(ErrorCode.FORBIDDEN, "this request now requires " + need.words()));
     }
 
-    private static void noteAccepted(HttpServerRequest request, CachedCredential shown) {
+    private static void cacheCredential(HttpServerRequest request, CachedCredential shown) {
         if (request.connection() instanceof ConnectionBase connection) {
             connection.channel().attr(ACCEPTED).set(shown);
         }
     }
 
     private Permission need(HttpServerRequest request, String path) {
-        // What only processes of the cluster call is decided here, so that no rule can open it by mistake.
+        // Internal routes always require the peer token, so that no rule can open them by mistake.
         if (isInternal(path)) {
             return PEER;
         }
@@ -317,7 +320,7 @@ public final class AccessFilter {
         return bearer ? table.find(header.substring(SCHEME.length()).strip()) : Optional.empty();
     }
 
-    private static boolean showsCertificate(HttpServerRequest request) {
+    private static boolean hasClientCertificate(HttpServerRequest request) {
         if (!request.isSSL()) {
             return false;
         }
@@ -338,7 +341,7 @@ public final class AccessFilter {
         return new ApiException(ErrorCode.FORBIDDEN, "this needs " + need.words());
     }
 
-    /** Responds with a problem, whatever of the body has come. */
+    /** Sends an error response, and discards any unread request body. */
     public static void refuse(RoutingContext routing, ApiException problem) {
         ProblemAnswer.discardBody(routing.vertx(), routing.request());
         ProblemAnswer.send(routing.request(), problem);

@@ -26,9 +26,10 @@ public final class Authenticator {
     private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
 
     /**
-     * Accepts or refuses the token of a request. Call it once for each request, since an invalid token counts as a guess.
+     * Accepts or refuses the token of a request. Call it once for each request, since an invalid token counts as a
+     * failed login.
      *
-     * @param shown the token that the request's text stands for; empty when the text is not valid
+     * @param shown the result of looking up the request's token; empty if it is invalid
      * @throws ApiException {@code too_many_requests} while the address is throttled, else {@code unauthenticated}
      */
     public Token authenticate(String address, Optional<Token> shown) {
@@ -42,9 +43,10 @@ public final class Authenticator {
     }
 
     /**
-     * Refuses a login from an address that has failed too often, unless the address has succeeded with the same credential.
+     * Refuses a login from an address that has failed too often, unless the address has succeeded with the same
+     * credential.
      *
-     * @param credential identifies the credential and is no secret
+     * @param credential an identifier of the credential, such as a token name; never the secret
      * @throws ApiException {@code too_many_requests}
      */
     public void throttle(String address, String credential) {
@@ -72,12 +74,12 @@ public final class Authenticator {
         }
     }
 
-    /** Wrong tokens and passwords since the start. */
+    /** Number of invalid tokens and passwords since the process started. */
     long invalid() {
         return invalid.sum();
     }
 
-    /** Requests that the throttle has refused since the start. */
+    /** Number of requests that the login throttle has refused since the process started. */
     long throttled() {
         return throttled.sum();
     }

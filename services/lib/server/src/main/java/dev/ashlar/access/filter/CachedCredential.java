@@ -6,20 +6,21 @@ import java.security.MessageDigest;
 import dev.ashlar.access.token.Token;
 
 /**
- * What a connection has shown last and was accepted: a client shows the same with each request, and is hashed once.
+ * The last accepted {@code Authorization} header of a connection, with its token. Clients repeat the header in every
+ * request, so this cache saves hashing it each time.
  *
- * <p>Beside the requests in flight, the only place where the text of a client's token is kept; it is gone with the
- * connection. Immutable.
+ * <p>Apart from requests in flight, this is the only place that holds a client's token secret, and it is released with
+ * the connection. Immutable.
  */
 final class CachedCredential {
-    /** Of a connection whose last request was served without a token: nothing is the same again. */
-    static final CachedCredential NOTHING = new CachedCredential(new Object(), "", Token.NOBODY);
+    /** Marks a connection whose last request was served without a token. Matches no header. */
+    static final CachedCredential NO_TOKEN = new CachedCredential(new Object(), "", Token.NOBODY);
 
     private final Object edition;
     private final byte[] header;
     private final Token token;
 
-    /** @param edition of the table that said whose the token is; what another one would say of it is not known */
+    /** Creates a cache entry that is valid only for the token table identified by {@code edition}. */
     CachedCredential(Object edition, String header, Token token) {
         this.edition = edition;
         this.header = bytes(header);
@@ -27,11 +28,11 @@ final class CachedCredential {
     }
 
     /**
-     * Whether the same is shown again, while the same tokens are valid. The length of what is shown alone says how long
-     * it takes.
+     * Whether the header equals the cached one and the token table is unchanged. The comparison's duration depends only
+     * on the length of the presented header, so it reveals nothing about the secret.
      */
-    boolean isAgain(Object editionNow, String shown) {
-        return edition == editionNow && MessageDigest.isEqual(bytes(shown), header);
+    boolean matches(Object editionNow, String presented) {
+        return edition == editionNow && MessageDigest.isEqual(bytes(presented), header);
     }
 
     Token token() {

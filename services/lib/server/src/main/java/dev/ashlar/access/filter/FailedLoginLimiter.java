@@ -9,50 +9,49 @@ import java.util.SequencedSet;
 import dev.ashlar.common.Limits;
 
 /**
- * Slows down whoever tries tokens.
+ * Rate limiter for failed logins, which slows down the guessing of tokens.
  *
  * <ol>
- *   <li>Each address may show so many tokens that are not valid at once, and one more each second.
- *   <li>Beyond that nothing it shows is accepted, valid or not, until a second has passed: the answer tells a guesser
- *       nothing.
- *   <li>A token that was accepted from the address before still is: one client with a wrong token behind a proxy must
- *       not shut out the others.
+ *   <li>Each client address may fail a fixed number of times in a burst, and then once per second.
+ *   <li>While an address is over the limit, even valid tokens are refused, so the response tells an attacker nothing.
+ *   <li>A token that was accepted from the address before stays exempt, so that one misconfigured client behind a proxy
+ *       cannot lock out the others.
  * </ol>
  *
- * <p>Pure: time is an argument. Bounded in addresses; the one that was quiet longest goes first. Thread-safe.
+ * <p>The caller passes in the time. The number of addresses is bounded, with LRU eviction. Thread-safe.
  */
 public final class FailedLoginLimiter {
     private static final long REFILL_NANOS = 1_000_000_000L;
-    /** One address may be a proxy with all tokens of the cluster behind it. */
+    /** Bound on remembered logins. It is large because all clients of the cluster may share one proxy address. */
     private static final int ACCEPTED_MAX = 5 * Limits.TOKENS_MAX;
 
     private record Accepted(String address, String token) {}
 
     private static final class Address {
-        /** By this time everything has been refilled. */
+        /** Time at which this address regains its full allowance of failed logins. */
         private long fullAtNanos;
 
         private boolean failed;
     }
 
     private final Map<String, Address> addresses = new LinkedHashMap<>(64, 0.75f, true);
-    /** The least recently used one comes first. */
+    /** Successful logins by address and token name, least recently used first. */
     private final SequencedSet<Accepted> accepted = new LinkedHashSet<>();
 
     private final long burstNanos;
     private volatile long quietAfterNanos;
     private volatile boolean quiet = true;
 
-    /** @param burst tokens that are not valid and may be shown at once */
+    /** Creates a limiter that allows each address {@code burst} failed logins before it is throttled. */
     public FailedLoginLimiter(int burst) {
         this.burstNanos = burst * REFILL_NANOS;
     }
 
-    /** Notes a token that is not valid. */
+    /** Records a failed login. */
     public synchronized void failed(String address, long nowNanos) {
         Address seen = address(address);
         long from = seen.failed && seen.fullAtNanos - nowNanos > 0 ? seen.fullAtNanos : nowNanos;
-        // Never more than one second beyond the burst: who goes on trying waits no longer than who tries once.
+        // Cap the penalty at one second, so that repeated failures do not lengthen the wait.
         seen.fullAtNanos = Math.min(from + REFILL_NANOS, nowNanos + burstNanos + REFILL_NANOS);
         seen.failed = true;
         if (quiet || seen.fullAtNanos - quietAfterNanos > 0) {
@@ -61,7 +60,7 @@ public final class FailedLoginLimiter {
         quiet = false;
     }
 
-    /** Notes that a token was accepted; once per connection is enough. */
+    /** Records a successful login. One call per connection is enough. */
     public synchronized void accepted(String address, String token) {
         accepted.addLast(new Accepted(address, token));
         if (accepted.size() > ACCEPTED_MAX) {
@@ -70,9 +69,9 @@ public final class FailedLoginLimiter {
     }
 
     /**
-     * Milliseconds until the address may show a token again, 0 for at once.
+     * Returns the milliseconds until the address may try to log in again, or 0 if it is not throttled.
      *
-     * @param acceptedToken name of the token that it shows, if that is valid; else empty
+     * @param acceptedToken the name of the presented token if it is valid; otherwise empty
      */
     public long waitMs(String address, String acceptedToken, long nowNanos) {
         if (quiet) {

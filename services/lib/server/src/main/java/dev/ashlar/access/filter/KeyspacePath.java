@@ -8,10 +8,10 @@ import dev.ashlar.access.call.CallPath;
 import dev.ashlar.access.call.HttpCall.InKeyspace;
 
 /**
- * A path of a call for keys that names its keyspace, such as {@code /v1/keyspaces/team-a/kv/x}. The access filter and the routes
+ * A request path that includes a keyspace, such as {@code /v1/keyspaces/team-a/kv/x}. The access filter and the routes
  * both use this parser, so that they agree on the keyspace and the key.
  *
- * @param keyspace as it stands in the path; not checked
+ * @param keyspace the name as written in the path; not validated
  * @param plain path of the same call without a keyspace, such as {@code /v1/kv/x}
  */
 public record KeyspacePath(String keyspace, String plain) {
@@ -23,7 +23,7 @@ public record KeyspacePath(String keyspace, String plain) {
             .map(path -> path.template().split("/", -1)[2])
             .collect(Collectors.toUnmodifiableSet());
 
-    /** Empty for any other path, and for null. */
+    /** Parses a request path. Returns empty if the path is null or is not that of a call within a keyspace. */
     public static Optional<KeyspacePath> of(String path) {
         int slash = path != null && path.startsWith(PREFIX) ? path.indexOf('/', PREFIX.length()) : -1;
         if (slash < 0) {
@@ -35,12 +35,14 @@ public record KeyspacePath(String keyspace, String plain) {
                 : Optional.empty();
     }
 
-    /** A path without its keyspace; any other path as it is. */
+    /**
+     * Removes {@code /keyspaces/NAME} from the path of a call within a keyspace. Other paths are returned unchanged.
+     */
     public static String plain(String path) {
         return of(path).map(KeyspacePath::plain).orElse(path);
     }
 
-    /** The path of a call, such as {@code /v1/txn}, in a keyspace. */
+    /** Inserts a keyspace into a path: {@code /v1/txn} becomes {@code /v1/keyspaces/NAME/txn}. */
     public static String in(String keyspace, String plain) {
         return PREFIX + keyspace + plain.substring("/v1".length());
     }

@@ -20,20 +20,19 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
- * Web pages that may use the API in a browser: those that this process serves, and those of the origins that its
- * settings name, by CORS.
+ * Cross-origin policy of the API. Browsers may call it from pages that this process serves and, through CORS, from the
+ * configured origins.
  *
- * <p>A browser sends simple requests of any page anywhere, and only hides the response. Where tokens are asked for that
- * does no harm: no page has one. Without tokens, {@link #check} keeps a page that a developer happens to read from
- * changing the cluster on his machine. It trusts what browsers say of a request, {@code Sec-Fetch-Site} or
- * {@code Origin}; other programs send neither. A page can lead its own name to 127.0.0.1, and has the origin of the API
- * then: connections within a machine must also ask for a name of it. Immutable.
+ * <p>A browser sends a page's simple requests to any server, and only hides the response. With authentication on, that
+ * is harmless, since a foreign page has no token. With authentication off, {@link #check} prevents cross-site request
+ * forgery against a cluster on a developer's machine. It relies on {@code Sec-Fetch-Site} and {@code Origin}, which
+ * only browsers send. To prevent DNS rebinding, a request over loopback must also name a loopback host. Immutable.
  */
 public final class Origins {
     private static final Set<HttpMethod> SAFE = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS);
     private static final int PREFLIGHT_S = 600;
     private static final String FETCH_SITE = "sec-fetch-site";
-    /** An address, not a name that begins like one. */
+    /** Matches an IPv4 loopback address, but not a host name that merely begins like one. */
     private static final Pattern LOOPBACK = Pattern.compile("127(\\.\\d{1,3}){3}");
 
     private final Set<String> permitted;
@@ -43,19 +42,20 @@ public final class Origins {
     }
 
     /**
-     * @param permitted such as {@code https://app.example.com}; the start refuses what {@link #isOrigin} does not take
+     * Creates the policy for origins such as {@code https://app.example.com}. Entries that fail {@link #isOrigin} are
+     * skipped here; the validation of settings refuses them at startup.
      */
     public static Origins of(Optional<List<String>> permitted) {
         return new Origins(
                 permitted.orElse(List.of()).stream().filter(Origins::isOrigin).collect(Collectors.toUnmodifiableSet()));
     }
 
-    /** Whether browsers send such a text as {@code Origin}: scheme, host and perhaps a port, without a path. */
+    /** Whether a string is a valid {@code Origin} header: scheme, host and optional port, without a path. */
     public static boolean isOrigin(String text) {
         return text.matches("https?://[a-z0-9.:\\[\\]-]+");
     }
 
-    /** Serves preflight requests, which show no token; to be called before the access filter becomes a route. */
+    /** Registers the CORS handler. Call it before registering the access filter: preflight requests carry no token. */
     public void register(Router router) {
         if (permitted.isEmpty()) {
             return;
@@ -92,7 +92,7 @@ public final class Origins {
         });
     }
 
-    /** Throws {@code forbidden} when a page of another origin wants to change something. */
+    /** Throws {@code forbidden} for a write that a web page of a foreign origin has sent. */
     void check(HttpServerRequest request) {
         if (SAFE.contains(request.method()) || !isOfBrowser(request)) {
             return;
@@ -114,11 +114,11 @@ public final class Origins {
     }
 
     /**
-     * Whether a request may change something, since it is not that of a page of another origin.
+     * Whether a request may write: it must come from a non-browser client, the same origin or a permitted origin.
      *
-     * @param headers gives the value of a header by its name in lower case; null or empty when there is none
-     * @param authority host and port that the request names; null when it names none
-     * @param isLocal whether a process of this machine has connected to the address of this machine alone
+     * @param headers returns a header's value by its lower-case name; null or empty if absent
+     * @param authority the host and port that the request names; null if absent
+     * @param isLocal whether both ends of the connection are loopback addresses
      */
     public boolean permits(UnaryOperator<String> headers, String authority, boolean isLocal) {
         String site = Objects.requireNonNullElse(headers.apply(FETCH_SITE), "");
@@ -129,7 +129,7 @@ public final class Origins {
         if (!site.isEmpty()) {
             return site.equals("same-origin") || site.equals("none");
         }
-        // A page may have led its own name to this machine. Over https, and to localhost, browsers name the site.
+        // Guard against DNS rebinding. Browsers send Sec-Fetch-Site only over HTTPS and to localhost.
         return isOwn(origin, authority) && (!isLocal || isLocal(HostAndPort.parseAuthority(authority, -1)));
     }
 
@@ -141,7 +141,7 @@ public final class Origins {
         return authority != null && (authority.host().equalsIgnoreCase("localhost") || isLoopback(authority.host()));
     }
 
-    /** Whether an address is one of this machine alone. */
+    /** Whether a host is a literal loopback address. */
     public static boolean isLoopback(String host) {
         return LOOPBACK.matcher(host).matches()
                 || host.equals("::1")
@@ -149,7 +149,7 @@ public final class Origins {
                 || host.equals("0:0:0:0:0:0:0:1");
     }
 
-    /** By the address that the browser asked; its scheme may be that of a proxy. */
+    /** Whether the origin has the request's host and port. The scheme is ignored, since a proxy may terminate TLS. */
     private static boolean isOwn(String origin, String authority) {
         int host = origin.indexOf("://") + 3;
         return host >= 3 && origin.substring(host).equalsIgnoreCase(authority);

@@ -2,15 +2,15 @@ package dev.ashlar.access.filter;
 
 import dev.ashlar.access.token.Token;
 
-/** What a request needs of the token it shows. */
+/** A permission that a request requires of its token. */
 public sealed interface Permission {
-    /** Whether the token permits it. */
+    /** Whether the token has this permission. */
     boolean isMetBy(Token token);
 
-    /** What is needed, for the answer to a request that lacks it. */
+    /** Describes this permission for the message of a 403 response. */
     String words();
 
-    /** Nothing, not even a token: for what tells nothing of the data and the cluster. */
+    /** No token is required. Used for routes that reveal nothing about the data or the cluster. */
     record Nothing() implements Permission {
         @Override
         public boolean isMetBy(Token token) {
@@ -92,7 +92,7 @@ public sealed interface Permission {
         }
     }
 
-    /** An administrator. */
+    /** Requires an administrator's token. */
     record Admin() implements Permission {
         @Override
         public boolean isMetBy(Token token) {
@@ -105,7 +105,7 @@ public sealed interface Permission {
         }
     }
 
-    /** Another process of the cluster. */
+    /** Requires the peer token, which only the cluster's processes have. */
     record Peer() implements Permission {
         @Override
         public boolean isMetBy(Token token) {

@@ -7,10 +7,11 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * The rules of a service as a table: the first row that fits decides, and without one an administrator is needed.
+ * Maps requests to the permissions that they require. The first matching row decides; a request that matches no row
+ * requires an administrator.
  *
- * <p>A template is a path, or ends in one part in braces that stands for all the rest, {@code /} included. Immutable;
- * pure.
+ * <p>A template is either a literal path, or ends in a placeholder in braces that matches the rest of the path,
+ * including {@code /}. Immutable.
  */
 public final class RuleTable implements Rules {
     private static final Permission ADMIN = new Permission.Admin();
@@ -18,15 +19,15 @@ public final class RuleTable implements Rules {
     private static final Permission NOTHING = new Permission.Nothing();
     private static final Permission PEER = new Permission.Peer();
 
-    /** One row, for the list of all routes. */
+    /** The HTTP methods and the path template of a rule, for listing all routes. */
     public record Row(Set<String> methods, String template) {
-        /** Whether the row is for this path. */
+        /** Whether the path matches this row's template. */
         public boolean covers(String path) {
             return new Pattern(template).covers(path);
         }
     }
 
-    /** A template, taken apart once: it is compared with the path of every request. */
+    /** A path template that is parsed once, since every request is matched against it. */
     private record Pattern(String template, String fixed, boolean openEnded) {
         Pattern(String template) {
             this(template, template.substring(0, end(template)), template.endsWith("}"));
@@ -74,22 +75,22 @@ public final class RuleTable implements Rules {
         return ADMIN;
     }
 
-    /** Every row, in order. */
+    /** Returns the methods and templates of all rules, in matching order. */
     public List<Row> rows() {
         return rules.stream().map(Rule::row).toList();
     }
 
     /**
-     * Begins a table.
+     * Returns a builder for a rule table.
      *
-     * @param key decodes the rest of a path as the routes do
-     * @param prefix finds the decoded prefix in a query as the routes do; empty when there is none
+     * @param key decodes a key from the rest of a path, as the routes do
+     * @param prefix extracts the decoded key prefix from a query string, as the routes do; empty if there is none
      */
     public static Builder of(UnaryOperator<String> key, Function<String, String> prefix) {
         return new Builder(key, prefix);
     }
 
-    /** Collects rows. Methods are separated by blanks. */
+    /** Builder of a rule table. Each {@code methods} argument is a space-separated list of HTTP methods. */
     public static final class Builder {
         private final UnaryOperator<String> key;
         private final Function<String, String> prefix;
@@ -128,7 +129,7 @@ public final class RuleTable implements Rules {
             return add(methods, template, request -> NOTHING);
         }
 
-        /** For the list alone: what lies below {@code /internal/} needs a peer whatever the table says. */
+        /** Lists an internal route. Paths below {@code /internal/} require the peer token even without a rule. */
         public Builder peer(String methods, String template) {
             return add(methods, template, request -> PEER);
         }

@@ -2,14 +2,17 @@ package dev.ashlar.access.filter;
 
 import dev.ashlar.common.error.ApiException;
 
-/** What the routes of one service need. Pure; on an event loop, for every request that is not an administrator's. */
+/**
+ * The authorization rules of one service. Called on an event loop for every request that is not an administrator's, and
+ * must have no side effects.
+ */
 public interface Rules {
     /**
-     * What a request needs. For everything that it does not know: {@link Permission.Admin}.
+     * Returns the permission that a request requires; {@link Permission.Admin} for an unknown route.
      *
-     * @param method in upper case
-     * @param path of a key, as it came; any other folded, as the routes see it. Not decoded
-     * @param query as it came, or null
+     * @param method the HTTP method, in upper case
+     * @param path the percent-encoded path as the routes see it: raw for a key, otherwise normalized
+     * @param query the raw query string, or null
      * @throws ApiException {@code invalid_argument} when the key or prefix is not valid
      */
     Permission need(String method, String path, String query);

@@ -24,14 +24,14 @@ import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Resource;
 
 /**
- * Refuses requests beyond the {@link ConcurrencyLimit} at once, with 429 and Retry-After: under overload every request
- * gets an answer, and those that are let in are served in time.
+ * Admission control: refuses requests beyond the {@link ConcurrencyLimit} at once, with 429 and Retry-After. Under
+ * overload, every request thus gets a response, and admitted requests are served in time.
  *
- * <p>A connection has one request in flight at a time. Its {@link ConnectionMemory} knows the account and the end of that
- * request. On event loops.
+ * <p>A connection has one request in flight at a time. Its {@link ConnectionMemory} tracks the memory account and the
+ * completion of that request. Runs on event loops.
  */
 public final class Admission {
-    /** Behind the access filter: whoever may not come in takes no place. */
+    /** Route order after the access filter, so that unauthorized requests do not count towards the limit. */
     public static final int ORDER = AccessFilter.ORDER + 1;
 
     private static final long RETRY_AFTER_MS = 1_000;
@@ -44,11 +44,11 @@ public final class Admission {
     private final LongAdder refused = new LongAdder();
 
     /**
-     * Lets everything pass until {@link #handle} is made a route.
+     * Creates the admission control. The caller must register {@link #handle} as a route.
      *
-     * @param counts which requests are short and take a place; the others have bounds of their own
-     * @param peerHeader marks a request of another process; from others it means nothing
-     * @param forwardedKeyspace the existing keyspace that a message of another process is for
+     * @param counts selects the short requests that count towards the limit; other requests have their own limits
+     * @param peerHeader the header that marks a forwarded request; ignored unless a peer sends it
+     * @param forwardedKeyspace returns the keyspace that a peer's request targets, if that keyspace exists
      */
     public Admission(
             ConcurrencyLimits limits,
@@ -63,12 +63,12 @@ public final class Admission {
         this.peerHeader = peerHeader;
     }
 
-    /** Requests refused since the start. */
+    /** Number of requests that admission control has refused since the process started. */
     public long refused() {
         return refused.sum();
     }
 
-    /** The second route. */
+    /** Admits a request and passes it to the next route, or responds with 429. */
     public void handle(RoutingContext routing) {
         HttpServerRequest request = routing.request();
         if (!(request.connection() instanceof ConnectionBase connection)) {

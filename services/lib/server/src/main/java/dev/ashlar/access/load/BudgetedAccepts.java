@@ -14,8 +14,8 @@ import io.netty.util.AttributeKey;
 import dev.ashlar.common.memory.ConnectionHeap;
 
 /**
- * Applies the {@link ConnectionBudget} to a listening socket. It decides on the accepting thread, because refused
- * connections that waited for a busy event loop would hold any number of descriptors.
+ * Applies the {@link ConnectionBudget} to a listening socket. Connections are refused on the acceptor thread: if they
+ * had to wait for a busy event loop, they could hold an unbounded number of file descriptors.
  */
 final class BudgetedAccepts extends ChannelInboundHandlerAdapter {
     private static final AttributeKey<Accepted> ACCEPTED = AttributeKey.valueOf("ashlar-accepted");
@@ -28,7 +28,7 @@ final class BudgetedAccepts extends ChannelInboundHandlerAdapter {
         this.heap = heap;
     }
 
-    /** The cost of a connection; empty unless it was accepted on a TCP port. */
+    /** Returns the heap accounting of a connection; empty unless it was accepted on a TCP port. */
     static Optional<ConnectionCost> costOf(Channel channel) {
         return Optional.ofNullable(channel.attr(ACCEPTED).get()).map(Accepted::cost);
     }
@@ -57,7 +57,7 @@ final class BudgetedAccepts extends ChannelInboundHandlerAdapter {
             boolean hasMemory = cost.tryAdmit();
             if (!budget.admit(accepted, hasMemory)) {
                 cost.closed();
-                channel.unsafe().closeForcibly(); // It has no event loop yet.
+                channel.unsafe().closeForcibly(); // The channel has no event loop yet.
                 return;
             }
             if (!hasMemory) {

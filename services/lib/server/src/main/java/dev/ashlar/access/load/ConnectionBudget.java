@@ -14,29 +14,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admits incoming connections, so that they never take the file descriptors or the memory that the process itself needs (S8).
+ * Admits incoming connections, so that they never take the file descriptors or the memory that the process itself needs
+ * (S8).
  *
  * <ol>
- *   <li>A connection is admitted while it has memory and more than the {@linkplain Descriptors#reserve reserve} is free.
- *       It then stays.
+ *   <li>A connection is admitted while there is memory for it and more file descriptors are free than the {@linkplain
+ *       Descriptors#reserve reserve}. Such a connection is never evicted.
  *   <li>Further connections enter a small overflow pool of their port. So a leak on one port leaves the others open.
- *   <li>In a full pool, a new connection replaces one that is idle, or one of an address with many more connections.
- *       So peers also get through on the port that they share with clients. Otherwise the new connection is refused.
+ *   <li>In a full pool, a new connection replaces one that is idle, or one of an address with many more connections. So
+ *       peers also get through on the port that they share with clients. Otherwise the new connection is refused.
  * </ol>
  *
  * <p>Thread-safe.
  */
 final class ConnectionBudget {
-    /** Longer than the pause between two heartbeats of a store. */
+    /** Idle time after which an overflow connection may be evicted. Exceeds the heartbeat interval of a store. */
     static final long IDLE_NANOS = 2_000_000_000L;
 
-    /** Largest overflow pool while memory is short. The pools of all ports fit the headroom that new connections leave. */
+    /**
+     * Maximum size of a port's overflow pool while memory is short. The pools of all ports together fit into the memory
+     * that ordinary connections must leave free.
+     */
     private static final int POOL_WITHOUT_MEMORY = 96;
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionBudget.class);
     private static final long MEASURE_EVERY_NANOS = 1_000_000_000L;
 
-    /** Lengthens the pause between measurements, whose cost grows with the number of open descriptors. */
+    /** Scales the interval between counts of the open file descriptors, since counting many of them is expensive. */
     private static final long PAUSE_NANOS_PER_DESCRIPTOR = 200_000;
 
     private static final long LOG_EVERY_NANOS = 60_000_000_000L;
@@ -47,10 +51,10 @@ final class ConnectionBudget {
 
         InetAddress address();
 
-        /** When it was accepted, or has last received bytes. */
+        /** Time at which the connection was accepted or last received bytes. */
         long activeNanos();
 
-        /** Begins to close it. {@link ConnectionBudget#closed} follows. */
+        /** Starts closing the connection. {@link ConnectionBudget#closed} is called once it is closed. */
         void evict();
     }
 
@@ -75,7 +79,7 @@ final class ConnectionBudget {
         this.loggedNanos = clock.getAsLong() - LOG_EVERY_NANOS;
     }
 
-    /** Whether a new connection may stay. If so, {@link #closed} must follow. */
+    /** Whether a new connection is admitted. If so, the caller must call {@link #closed} when it closes. */
     synchronized boolean admit(Connection connection, boolean hasMemory) {
         if (isExhausted() || !hasMemory) {
             warn(hasMemory);
@@ -117,7 +121,7 @@ final class ConnectionBudget {
         closing.remove(connection);
     }
 
-    /** Whether only the reserve is left. */
+    /** Whether connections have used all file descriptors except the reserve. */
     synchronized boolean isExhausted() {
         measureIfDue();
         return connections >= connectionsMax;

@@ -20,17 +20,17 @@ import io.netty.util.ReferenceCountUtil;
 import dev.ashlar.common.memory.ConnectionHeap;
 
 /**
- * Counts one connection in the {@link ConnectionHeap}, and closes it when it grows without room. HTTP/2 adds its streams. The
- * sizes are measured without compressed references, as in a native executable. Belongs to the event loop of the connection,
- * once that is admitted.
+ * Charges the heap usage of one connection to the {@link ConnectionHeap}, and closes the connection if it outgrows that
+ * budget. HTTP/2 streams are charged in addition. The sizes were measured without compressed references, as in a native
+ * executable. After admission, this object is confined to the connection's event loop.
  */
 final class ConnectionCost extends ChannelDuplexHandler {
-    /** The channel and its handlers. In a native store, those of the HTTP port are the largest, with 7,602 bytes. */
+    /** Heap size of a channel and its handlers. The largest, on a native store's HTTP port, takes 7,602 bytes. */
     static final int SOCKET_BYTES = 7_680;
 
     private static final int TLS_BYTES = 7 << 10;
     private static final int HANDSHAKE_BYTES = 16 << 10;
-    /** An open HTTP/1.1 request, such as a watch, with a head of up to {@link #USUAL_HEAD_BYTES}. */
+    /** Heap size of an open HTTP/1.1 request, such as a watch, with headers of up to {@link #USUAL_HEAD_BYTES}. */
     static final int REQUEST_BYTES = 4 << 10;
 
     private static final int USUAL_HEAD_BYTES = 3 << 10;
@@ -43,14 +43,17 @@ final class ConnectionCost extends ChannelDuplexHandler {
     private final PartialInput records = new PartialInput();
     private final PartialInput lines = new PartialInput();
 
-    /** The largest head so far. The decoder keeps a buffer for its longest line. */
+    /** Size of the largest request head so far. It stays charged, since the HTTP decoder keeps its line buffer. */
     private int headBytes = USUAL_HEAD_BYTES;
 
     private int inputBytes;
     private boolean isInOverflow;
     private boolean isInRequest;
     private boolean isRefused;
-    /** Whether the last request seemed to come from a peer or a probe. An overflow pool assumes so until the first one. */
+    /**
+     * Whether the last request appeared to come from a peer or a health probe, which may exceed the budget. Connections
+     * in an overflow pool are assumed to be peers until their first request.
+     */
     private boolean mayBePeer;
 
     ConnectionCost(Channel channel, ConnectionHeap heap) {
@@ -58,7 +61,7 @@ final class ConnectionCost extends ChannelDuplexHandler {
         this.charge = heap.newCharge();
     }
 
-    /** Counts the new connection, if there is room for it and for a TLS handshake. */
+    /** Charges a new connection, if the budget has room for it and for a TLS handshake. */
     boolean tryAdmit() {
         boolean fits = charge.tryAdmit(SOCKET_BYTES + TLS_BYTES + HANDSHAKE_BYTES);
         if (fits) {
@@ -67,7 +70,7 @@ final class ConnectionCost extends ChannelDuplexHandler {
         return fits;
     }
 
-    /** Counts a new connection of an overflow pool, whose size is the bound. */
+    /** Charges a new connection of an overflow pool unconditionally, since the pool's size limits the total. */
     void admitToOverflow() {
         isInOverflow = true;
         mayBePeer = true;
@@ -78,7 +81,7 @@ final class ConnectionCost extends ChannelDuplexHandler {
         charge.close();
     }
 
-    /** Counts TLS before its handshake. Returns false when the connection was closed instead. */
+    /** Charges the TLS state before the handshake. Without room, closes the connection and returns false. */
     boolean startTls(SslHandler tls) {
         if (isInOverflow) {
             charge.add(TLS_BYTES);
@@ -87,7 +90,7 @@ final class ConnectionCost extends ChannelDuplexHandler {
         } else {
             refuse();
         }
-        // Only Raft's port demands a certificate. Its links are few, and must not end for lack of room.
+        // Only the Raft port requires client certificates. Its few connections must not be closed for lack of memory.
         if (!tls.engine().getNeedClientAuth()) {
             tls.setCumulator(records);
         }
@@ -102,7 +105,7 @@ final class ConnectionCost extends ChannelDuplexHandler {
         }
     }
 
-    /** Counts the requests of an HTTP/1.1 decoder from now on. */
+    /** Starts charging the requests and the buffered input of an HTTP/1.1 decoder. */
     void startHttp(ChannelHandlerContext decoder) {
         ((ByteToMessageDecoder) decoder.handler()).setCumulator(lines);
         if (decoder.pipeline().get("httpEncoder") != null) {
@@ -110,7 +113,7 @@ final class ConnectionCost extends ChannelDuplexHandler {
         }
     }
 
-    /** Counts the buffers that the last read has left in the decoders. */
+    /** Charges the incomplete input that the last read has left in the TLS and HTTP decoders. */
     void countInput() {
         int bytes = records.heldBytes() + lines.heldBytes();
         grow(bytes - inputBytes);
@@ -138,7 +141,7 @@ final class ConnectionCost extends ChannelDuplexHandler {
             refuse();
         }
         headBytes += more;
-        // Internal requests and probes are few, and must get through.
+        // Internal requests and health probes are not charged: they are few, and must not be refused.
         if (!isInRequest && !isInternal) {
             isInRequest = true;
             grow(REQUEST_BYTES);

@@ -29,29 +29,29 @@ import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.ConnectionHeap;
 
 /**
- * Watches every connection that a process accepts, on any port (S8).
+ * Enforces limits on every connection that the process accepts, on any port (S8).
  *
  * <ol>
- *   <li>All connections together stay within the {@link ConnectionBudget}, and each has its {@link ConnectionCost}.
+ *   <li>All connections together stay within the {@link ConnectionBudget}, and each is charged its
+ *       {@link ConnectionCost}.
  *   <li>The connections of {@link DeadClients} are closed.
- *   <li>An address may have so many connections to one port; a further one is closed.
- *   <li>The head of an HTTP request must be whole within ten seconds of its first byte: a client that sends it a byte
- *       at a time is closed.
- *   <li>A body must go on: one that is read but brings next to nothing in half a minute is closed.
+ *   <li>The connections from one address to one port are limited; further ones are closed.
+ *   <li>The headers of an HTTP request must be complete within ten seconds of their first byte.
+ *   <li>A connection is closed if its request body makes almost no progress for 30 seconds while the server is reading.
  *   <li>The management port speaks {@link Http1Only}.
  * </ol>
  *
- * <p>It also gives {@link TlsBuffers} to these connections, and to those that the process opens.
+ * <p>This class also installs {@link TlsBuffers} on incoming and outgoing connections.
  *
- * <p>The framework has no hook for this, so it is a service of the network library, found by its name in
- * {@code META-INF/services} once {@link #install} has asked for such services. Each connection is on its event loop.
+ * <p>Quarkus has no hook for this, so the class is a Netty extension, which is loaded through {@code META-INF/services}
+ * once {@link #install} has enabled such extensions. Each connection is handled on its event loop.
  */
 public final class ConnectionGuard extends ChannelInitializerExtension {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionGuard.class);
     private static final String SETTING = "ASHLAR_CONNECTIONS_PER_CLIENT_MAX";
     private static final String DECODER = "httpDecoder";
     private static final int HTTP2_PREFACE_BYTES = 24;
-    private static final long LOOK_MS = 5_000;
+    private static final long CHECK_INTERVAL_MS = 5_000;
     private static final long HEAD_NANOS_MAX = 10_000_000_000L;
     private static final long BODY_NANOS_MAX = 30_000_000_000L;
     private static final long BODY_BYTES_MIN = 64;
@@ -59,7 +59,7 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
 
     private static volatile BiConsumer<ChannelHandlerContext, Runnable> beforeFirstRead = (first, requestRead) -> {};
 
-    /** Created at run time: a native image must not keep the clock and the limits of its build. */
+    /** Created lazily, so that a native image does not capture the clock and the limits of the build machine. */
     private static ConnectionBudget budget;
 
     private static ConnectionHeap heap;
@@ -71,30 +71,31 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
     private final Map<Client, Integer> connections = new ConcurrentHashMap<>();
     private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
 
-    /** To be called before anything listens. */
+    /** Enables Netty's channel extensions, which loads this class. Must be called before any port is opened. */
     public static void install() {
         System.setProperty("io.netty.bootstrap.extensions", "serviceload");
     }
 
     /**
-     * Has a task run for each connection before its first byte is read; there is only one. The task gets the first handler of
-     * the connection, and what it must call for each request that it keeps from the HTTP decoder.
+     * Sets the callback that runs before the first read of each connection, replacing any previous one. The callback
+     * receives the context of the connection's first handler, and a {@code Runnable} that resets the header timeout. It
+     * must run the latter for each request that bypasses the HTTP decoder.
      */
     public static void beforeFirstRead(BiConsumer<ChannelHandlerContext, Runnable> task) {
         beforeFirstRead = task;
     }
 
-    /** Whether connections have taken all file descriptors that they may, so that new ones may be closed. */
+    /** Whether connections have used up their share of the file descriptors, so that new ones may be refused. */
     public static boolean descriptorsLow() {
         return budget().isExhausted();
     }
 
-    /** Maximum size of a pool of outgoing connections whose number depends on the clients. */
+    /** Maximum size for a pool of outgoing connections that grows with the number of clients. */
     public static int poolSize() {
         return budget().descriptors().poolSize();
     }
 
-    /** Counts further connections in the budget of the process. Without this call, they have a budget of their own. */
+    /** Charges future connections to the process's memory budget. Without this call, they use a separate budget. */
     public static synchronized void countIn(Budget memory) {
         heap = memory.connections();
     }
@@ -121,9 +122,9 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
     }
 
     /**
-     * Reads the setting.
+     * Parses the maximum number of connections per client address. A blank value selects the default.
      *
-     * @throws IllegalArgumentException when it is no number from 1
+     * @throws IllegalArgumentException if the value is not a positive integer
      */
     static int perClientMax(String setting) {
         if (setting.isBlank()) {
@@ -152,11 +153,11 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
         TlsBuffers.install(channel);
     }
 
-    private boolean comes(Client client) {
+    private boolean tryAddConnection(Client client) {
         return connections.merge(client, 1, Integer::sum) <= perClientMax;
     }
 
-    private void goes(Client client) {
+    private void removeConnection(Client client) {
         connections.computeIfPresent(client, (key, count) -> count == 1 ? null : count - 1);
     }
 
@@ -172,15 +173,15 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
         }
     }
 
-    /** The first handler of a connection: it sees the bytes as they come. */
+    /** The first handler of a connection. It sees the raw input, and enforces the per-client limit and the timeouts. */
     private final class Guard extends ChannelInboundHandlerAdapter {
-        private final Heads heads = new Heads();
+        private final RequestProgress progress = new RequestProgress();
         private final Optional<ConnectionCost> cost;
         private final DeadClients dead = deadClients();
         private boolean hasRead;
         private long bytes;
-        private long bytesThen;
-        private long bytesThenNanos;
+        private long bytesAtProgress;
+        private long progressNanos;
 
         Guard(Optional<ConnectionCost> cost) {
             this.cost = cost;
@@ -191,16 +192,20 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
             if (context.channel().remoteAddress() instanceof InetSocketAddress remote
                     && context.channel().localAddress() instanceof InetSocketAddress local) {
                 Client client = new Client(local.getPort(), remote.getAddress());
-                context.channel().closeFuture().addListener(closed -> goes(client));
-                if (!comes(client)) {
+                context.channel().closeFuture().addListener(closed -> removeConnection(client));
+                if (!tryAddConnection(client)) {
                     log(client);
                     context.close();
                     return;
                 }
             }
-            var look = context.executor()
-                    .scheduleWithFixedDelay(() -> look(context), LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
-            context.channel().closeFuture().addListener(closed -> look.cancel(false));
+            var checks = context.executor()
+                    .scheduleWithFixedDelay(
+                            () -> checkConnection(context),
+                            CHECK_INTERVAL_MS,
+                            CHECK_INTERVAL_MS,
+                            TimeUnit.MILLISECONDS);
+            context.channel().closeFuture().addListener(closed -> checks.cancel(false));
             context.fireChannelActive();
             DeadClients.probe(context.channel());
         }
@@ -221,15 +226,15 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
                     }
                     Http1Only.install(context.pipeline());
                     hasRead = true;
-                    beforeFirstRead.accept(context, () -> heads.headSinceNanos = 0);
+                    beforeFirstRead.accept(context, () -> progress.headSinceNanos = 0);
                 }
                 bytes += part.readableBytes();
                 BudgetedAccepts.noteRead(context.channel());
                 watchDecoder(context.pipeline());
-                if (heads.watching && !heads.inBody && heads.headSinceNanos == 0) {
-                    heads.headSinceNanos = System.nanoTime() | 1; // never 0
+                if (progress.watching && !progress.inBody && progress.headSinceNanos == 0) {
+                    progress.headSinceNanos = System.nanoTime() | 1; // 0 means unset
                 }
-                if (!heads.watching && bytes - part.readableBytes() < HTTP2_PREFACE_BYTES) {
+                if (!progress.watching && bytes - part.readableBytes() < HTTP2_PREFACE_BYTES) {
                     // A port that detects HTTP/2 adds its decoder during this read, when UnpooledBodies is not there
                     // yet.
                     ByteBuf copy = Unpooled.copiedBuffer(part);
@@ -248,9 +253,9 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
         }
 
         private void watchDecoder(ChannelPipeline pipeline) {
-            if (!heads.watching && pipeline.context(DECODER) != null) {
-                heads.watching = true;
-                pipeline.addAfter(DECODER, "ashlar-heads", heads);
+            if (!progress.watching && pipeline.context(DECODER) != null) {
+                progress.watching = true;
+                pipeline.addAfter(DECODER, "ashlar-heads", progress);
                 pipeline.addAfter(DECODER, "ashlar-bodies", new UnpooledBodies());
                 cost.ifPresent(counted -> counted.startHttp(pipeline.context(DECODER)));
             }
@@ -265,7 +270,7 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
             }
         }
 
-        private void look(ChannelHandlerContext context) {
+        private void checkConnection(ChannelHandlerContext context) {
             Channel channel = context.channel();
             if (channel.remoteAddress() instanceof InetSocketAddress remote
                     && channel.localAddress() instanceof InetSocketAddress local
@@ -279,22 +284,23 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
                 return; // The connection speaks another protocol.
             }
             long now = System.nanoTime();
-            if (heads.headSinceNanos != 0 && !heads.inBody && now - heads.headSinceNanos > HEAD_NANOS_MAX) {
+            if (progress.headSinceNanos != 0 && !progress.inBody && now - progress.headSinceNanos > HEAD_NANOS_MAX) {
                 context.close();
             }
-            boolean stalls =
-                    heads.inBody && context.channel().config().isAutoRead() && bytes - bytesThen < BODY_BYTES_MIN;
+            boolean stalls = progress.inBody
+                    && context.channel().config().isAutoRead()
+                    && bytes - bytesAtProgress < BODY_BYTES_MIN;
             if (!stalls) {
-                bytesThen = bytes;
-                bytesThenNanos = now;
-            } else if (now - bytesThenNanos > BODY_NANOS_MAX) {
+                bytesAtProgress = bytes;
+                progressNanos = now;
+            } else if (now - progressNanos > BODY_NANOS_MAX) {
                 context.close();
             }
         }
     }
 
-    /** Behind the decoder: it sees where heads and bodies end. */
-    private static final class Heads extends ChannelInboundHandlerAdapter {
+    /** Handler after the HTTP decoder that tracks whether the connection is receiving headers or a body. */
+    private static final class RequestProgress extends ChannelInboundHandlerAdapter {
         private boolean watching;
         private boolean inBody;
         private long headSinceNanos;

@@ -20,16 +20,16 @@ import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
 
 /**
- * The memory of one HTTP/1.1 connection: the body of its current request, and the bytes that its client has not received yet.
- * It sits next to the socket, so no route can bypass it. A client that has stopped reading loses the connection when the budget
- * is short of room. Belongs to the event loop of the connection.
+ * Memory accounting for one HTTP/1.1 connection: the body of its current request, and the response bytes that are not
+ * yet sent. The handler is next to the socket, so no route can bypass it. When memory is short, a client that has
+ * stopped reading is disconnected. Confined to the connection's event loop.
  */
 public final class ConnectionMemory extends ChannelDuplexHandler {
     private static final AttributeKey<ConnectionMemory> KEY = AttributeKey.valueOf("ashlar.memory");
     /** Netty reports no progress within a write, so a connection with unsent bytes is polled. */
     private static final long POLL_MS = 100;
-    /** Another store does not read a response while it waits for memory, which is no stall. */
-    private static final long PEER_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(Limits.WRITE_TIMEOUT_MS);
+    /** How long a peer may pause reading before it counts as stalled. A store pauses while it waits for memory. */
+    private static final long PEER_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(Limits.WRITE_TIMEOUT_MS);
 
     private final List<Runnable> atEnd = new ArrayList<>(2);
     private ChannelHandlerContext context;
@@ -37,9 +37,9 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
     private WeakReference<HttpServerResponse> response = new WeakReference<>(null);
 
     private Account account;
-    /** Null while the client has received everything. */
+    /** Reservation for the response bytes that are not yet sent; null if there are none. */
     private Reservation unsent;
-    /** The first of the unsent buffers at the last count. */
+    /** The buffer at the head of the outbound queue at the last check, used to detect progress. */
     private Object sending;
 
     private long unsentBytes;
@@ -53,7 +53,7 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
         this.account = account;
     }
 
-    /** The memory of a connection. The first call starts to count it, for the given account. */
+    /** Returns the memory accounting of a connection. The first call installs it, charging the given account. */
     public static ConnectionMemory of(Channel channel, Account account) {
         ConnectionMemory memory = channel.attr(KEY).get();
         if (memory == null) {
@@ -64,22 +64,22 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
         return memory;
     }
 
-    /** The memory of the connection of a request that has passed the {@link Admission}. */
+    /** Returns the memory accounting of a request's connection. The request must have passed {@link Admission}. */
     public static ConnectionMemory of(HttpServerRequest request) {
         return ((ConnectionBase) request.connection()).channel().attr(KEY).get();
     }
 
-    /** The account of the current request. */
+    /** The memory account that the current request is charged to. */
     public Account account() {
         return account;
     }
 
-    /** Charges the current request to another account, before it has reserved anything. */
+    /** Charges the current request to another account. Call it before the request reserves any memory. */
     public void chargeTo(Account payer) {
         account = payer;
     }
 
-    /** Starts a request of an account, and ends the one before. */
+    /** Ends the previous request, and starts charging a new one to the given account. */
     void begin(HttpServerResponse next, Account payer, boolean ofPeer) {
         end();
         isOfPeer = ofPeer;
@@ -99,12 +99,18 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
         receivedNanos = System.nanoTime();
     }
 
-    /** The time since the current request has arrived. The time that a slow client takes to send is no sign of overload. */
+    /**
+     * Time since the current request was fully received. Upload time is excluded, since a slow client does not indicate
+     * overload.
+     */
     public long latencyNanos() {
         return isReceiving ? 0 : System.nanoTime() - receivedNanos;
     }
 
-    /** Runs a task when the response of the current request has ended, at the latest with the next request or the connection. */
+    /**
+     * Runs a task when the current response ends, or at the latest when the next request begins or the connection
+     * closes.
+     */
     public void atEnd(Runnable task) {
         HttpServerResponse own = response.get();
         if (own == null || !context.channel().isActive()) {
@@ -171,12 +177,12 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
         if (unsent == null) {
             progressNanos = now;
             unsent = account.empty(Resource.RESPONSE_BYTES);
-            // The handlers of Vert.x and of TLS would first wait for the client to read.
+            // Close from here: the Vert.x and TLS handlers would first wait for the client to read.
             unsent.evictWhenStalled(context::close);
         } else if (left < unsentBytes || buffer.current() != sending) {
             progressNanos = now;
             unsent.progressed();
-        } else if (isOfPeer && now - progressNanos < PEER_PATIENCE_NANOS) {
+        } else if (isOfPeer && now - progressNanos < PEER_STALL_NANOS) {
             unsent.progressed();
         }
         unsentBytes = left;

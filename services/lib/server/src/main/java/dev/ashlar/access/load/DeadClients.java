@@ -29,19 +29,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds clients that have vanished without closing their connections, as when their node loses power. Only the client's kernel
- * has to respond, so a client that is paused or does not read stays connected.
+ * Finds clients that have vanished without closing their connections, as when their node loses power. Only the client's
+ * kernel has to respond, so a client that is paused or does not read stays connected.
  *
  * <ol>
  *   <li>TCP keep-alive ends a silent connection after a minute.
- *   <li>Linux sends no keep-alives while data is unacknowledged, such as the heartbeat of a watch, and retransmits for 15 minutes
- *       instead. So the kernel's table of sockets is scanned for retransmissions without a response. {@code TCP_USER_TIMEOUT}
- *       is no alternative: the JDK cannot set it, and it also ends clients that merely do not read.
- *   <li>Linux probes the closed window of a client that does not read, with pauses that grow to two minutes. Nothing else
- *       reaches that client. One probe may be lost, so the client is dead after two probes without a response.
+ *   <li>Linux sends no keep-alives while data is unacknowledged, such as the heartbeat of a watch, and retransmits for
+ *       15 minutes instead. So the kernel's table of sockets is scanned for retransmissions without a response.
+ *       {@code TCP_USER_TIMEOUT} is no alternative: the JDK cannot set it, and it also ends clients that merely do not
+ *       read.
+ *   <li>Linux probes the closed window of a client that does not read, with pauses that grow to two minutes. Nothing
+ *       else reaches that client. One probe may be lost, so the client is dead after two probes without a response.
  * </ol>
  *
- * <p>One thread scans; any thread may ask.
+ * <p>One thread scans; any thread may query the result.
  */
 final class DeadClients {
     /** Consecutive scans without a response after which a client is dead. */
@@ -52,16 +53,21 @@ final class DeadClients {
     private static final int IDLE_S = 30;
     private static final int PROBE_EVERY_S = 10;
 
-    /** Unacknowledged keep-alives or retransmissions in a row that are more than ordinary packet loss. */
+    /** Number of consecutive unacknowledged keep-alives or retransmissions that indicates more than packet loss. */
     private static final int ATTEMPTS = 3;
 
-    /** An established socket: local port, remote address and port, retransmissions, unacknowledged probes. */
+    /**
+     * Matches an established socket in {@code /proc/self/net/tcp}. Groups: local port, remote address, remote port,
+     * retransmissions, unacknowledged probes.
+     */
     private static final Pattern ROW = Pattern.compile(
             " *\\d+: \\w+:(\\p{XDigit}{4}) (\\p{XDigit}+):(\\p{XDigit}{4}) 01 \\S+ \\S+ (\\p{XDigit}{8}) +\\d+ +(\\d{1,9}) ");
 
     private record Socket(int localPort, InetSocketAddress remote) {}
 
-    /** The attempts at the first and the last of some consecutive scans. */
+    /**
+     * A run of scans in which a socket was unresponsive, with its unacknowledged attempts at the first and last scan.
+     */
     private record Silence(int firstAttempts, int attempts, int scans) {}
 
     private final List<Path> tables;
@@ -71,7 +77,7 @@ final class DeadClients {
         this.tables = tables;
     }
 
-    /** Scans until the process ends. Outside Linux, the scans find nothing. */
+    /** Starts a thread that scans the TCP sockets until the process ends. Outside Linux, the scans find nothing. */
     static DeadClients start() {
         DeadClients clients = new DeadClients(Stream.of("/proc/self/net/tcp", "/proc/self/net/tcp6")
                 .map(Path::of)
@@ -83,7 +89,7 @@ final class DeadClients {
         return clients;
     }
 
-    /** Turns TCP keep-alive on. A system without the options for its times keeps its defaults. */
+    /** Enables TCP keep-alive. Where the timing options are unsupported, the system's defaults apply. */
     static void probe(Channel channel) {
         try {
             channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
@@ -96,7 +102,10 @@ final class DeadClients {
         }
     }
 
-    /** The options of epoll go by their names, since only a store on a JVM has that transport. */
+    /**
+     * Sets a socket option for NIO or epoll. The epoll option is looked up by name, since only a store on a JVM has
+     * that transport.
+     */
     private static void set(Channel channel, SocketOption<Integer> ofJdk, String ofEpoll, int value) {
         if (!channel.config().setOption(NioChannelOption.of(ofJdk), value)) {
             channel.config()

@@ -14,18 +14,18 @@ import dev.ashlar.common.Limits;
 /**
  * The file descriptors of this process.
  *
- * @param limit the number that it may have open
- * @param open the number that it has open
+ * @param limit the maximum number of open descriptors
+ * @param open the current number
  */
 record Descriptors(long limit, long open) {
-    /** For a system that does not tell. */
+    /** Fallback for a system that does not report its file descriptors: no limit. */
     static final Descriptors UNKNOWN = new Descriptors(Integer.MAX_VALUE, 0);
 
     private static final Pattern LIMIT = Pattern.compile("Max open files +(\\d{1,18}) ");
     private static final int POOLS_IN_RESERVE = 16;
     private static final int POOL_MIN = 8;
 
-    /** Reads both numbers. Empty outside Linux, and when no descriptor is free. */
+    /** Reads the descriptor limit and usage from {@code /proc}. Empty outside Linux, and when no descriptor is free. */
     static Optional<Descriptors> measure() {
         try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
             Matcher limit = LIMIT.matcher(Files.readString(Path.of("/proc/self/limits")));
@@ -42,7 +42,7 @@ record Descriptors(long limit, long open) {
         return Math.min(limit / 3, Limits.DESCRIPTORS_RESERVED_MAX);
     }
 
-    /** Size of a pool of connections that draws on the reserve. */
+    /** Maximum size of each connection pool that uses the reserved file descriptors. */
     int poolSize() {
         return (int) Math.max(POOL_MIN, reserve() / POOLS_IN_RESERVE);
     }

@@ -19,7 +19,7 @@ import io.vertx.core.http.impl.Http1xOrH2CHandler;
 final class Http1Only extends ChannelInboundHandlerAdapter {
     private Http1Only() {}
 
-    /** Called before the first read of a connection. Does nothing on a port that does not detect HTTP/2. */
+    /** Adds this handler before a connection's first read. Does nothing on a port without HTTP/2 detection. */
     static void install(ChannelPipeline pipeline) {
         ChannelHandlerContext detection = pipeline.context(Http1xOrH2CHandler.class);
         if (detection != null) {

@@ -14,15 +14,15 @@ import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
 
-/** Waits for a reservation without blocking an event loop. */
+/** Waits for a memory reservation without blocking an event loop. */
 public final class MemoryWait {
     private static final long RETRY_AFTER_MS = 1_000;
 
     private MemoryWait() {}
 
     /**
-     * Reserves an amount as soon as there is room. Must be called in a Vert.x context, and completes in the same one. Fails with
-     * {@link #refusal} after {@link Limits#MEMORY_WAIT_MS}.
+     * Reserves memory as soon as the budget has room. Must be called in a Vert.x context, and completes in the same
+     * one. Fails with {@link #refusal} after {@link Limits#MEMORY_WAIT_MS}.
      */
     public static Future<Reservation> reserve(Account account, Resource resource, long amount) {
         CompletableFuture<Reservation> granted = account.reserve(resource, amount, Limits.MEMORY_WAIT_MS);
@@ -41,7 +41,7 @@ public final class MemoryWait {
         return result.future();
     }
 
-    /** The response to a request for which the budget has no room. */
+    /** The 429 error for a request that does not fit into the memory budget. */
     public static ApiException refusal() {
         return new ApiException(
                 ErrorCode.TOO_MANY_REQUESTS,

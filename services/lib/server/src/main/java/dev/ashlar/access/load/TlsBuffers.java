@@ -9,9 +9,9 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 
 /**
- * Allocator for connections with TLS, which pools their buffers on the heap. The JDK's engine demands a buffer of 16 KiB for
- * each record that it writes, however short, and Vert.x's allocator creates a new one each time. Vert.x's option for pooled
- * buffers reads into direct ones, which the JDK's ciphers copy to new arrays.
+ * Allocator of pooled heap buffers for TLS connections. The JDK's {@code SSLEngine} needs a 16 KiB buffer for each
+ * record that it writes, however short, and Vert.x's allocator creates a new one each time. Vert.x's own pooling option
+ * is no help: it reads into direct buffers, which the JDK's ciphers copy to new arrays.
  */
 final class TlsBuffers extends AbstractByteBufAllocator {
     private TlsBuffers() {}

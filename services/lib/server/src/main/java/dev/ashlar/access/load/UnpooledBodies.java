@@ -7,8 +7,9 @@ import io.netty.handler.codec.http.HttpContent;
 import io.vertx.core.net.impl.VertxHandler;
 
 /**
- * Copies request bodies out of pooled memory as they leave the HTTP decoder. Vert.x 4.5 discards the requests that follow
- * one without keep-alive, and does not release their buffers. For all other requests, this copy replaces its own.
+ * Copies request bodies out of pooled memory as they leave the HTTP decoder. Vert.x 4.5 discards the requests that
+ * follow one without keep-alive, and does not release their buffers. Other requests cost nothing extra, since Vert.x
+ * would otherwise make the same copy.
  */
 final class UnpooledBodies extends ChannelInboundHandlerAdapter {
     @Override
@@ -16,7 +17,7 @@ final class UnpooledBodies extends ChannelInboundHandlerAdapter {
         context.fireChannelRead(message instanceof HttpContent part ? unpooled(part) : message);
     }
 
-    @SuppressWarnings("ReferenceEquality") // a copy is equal, too
+    @SuppressWarnings("ReferenceEquality") // equals() would also match a copy
     private static HttpContent unpooled(HttpContent part) {
         ByteBuf original = part.content();
         ByteBuf safe = VertxHandler.safeBuffer(original);

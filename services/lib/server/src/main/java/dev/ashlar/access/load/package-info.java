@@ -1,5 +1,6 @@
 /**
- * How much a process takes on: requests at once ({@link dev.ashlar.access.load.Admission}, by the pure
- * {@link dev.ashlar.common.admission.ConcurrencyLimit}), and connections ({@link dev.ashlar.access.load.ConnectionGuard}).
+ * Overload protection: limits on concurrent requests ({@link dev.ashlar.access.load.Admission}, using
+ * {@link dev.ashlar.common.admission.ConcurrencyLimit}) and on connections
+ * ({@link dev.ashlar.access.load.ConnectionGuard}).
  */
 package dev.ashlar.access.load;

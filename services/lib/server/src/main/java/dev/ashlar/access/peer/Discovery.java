@@ -25,8 +25,9 @@ import dev.ashlar.common.dns.Names;
 /**
  * Discovery of the coordinators' addresses: a fixed list, or the SRV records of their headless Service, which are
  * resolved each time. Vert.x' DNS client is used since it works in a native image. It ignores search domains, so this
- * class tries those of {@code /etc/resolv.conf}. It also takes no answer above 512 bytes, which cuts off the last of five
- * records in a namespace with a long name. So the names of the other pods are derived from those that it has got.
+ * class tries those of {@code /etc/resolv.conf}. It also accepts no response above 512 bytes, which cuts off the last
+ * of five records in a namespace with a long name. So the names of the other pods are derived from the records that did
+ * arrive.
  *
  * <p>When a lookup fails, or takes longer than {@link Names#PATIENCE_MS}, the last result is used. Thread-safe.
  */
@@ -35,7 +36,7 @@ public final class Discovery {
     private static final long DNS_TIMEOUT_MS = 2_000;
     private static final long LOOKUP_TIMEOUT_S = 30;
     private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
-    /** URL of a pod of a StatefulSet: what stands before and behind its ordinal. */
+    /** Matches the URL of a StatefulSet's pod, and captures the parts before and after its ordinal. */
     private static final Pattern POD = Pattern.compile("(http://[^.]+-)\\d+(\\..+)");
 
     private final Vertx vertx;
@@ -70,7 +71,10 @@ public final class Discovery {
                 : List.of();
     }
 
-    /** The sorted base URLs, {@code http://host:port}; empty until the DNS name has resolved once. Never fails. */
+    /**
+     * Resolves the coordinators' base URLs, {@code http://host:port}. The list is empty until the DNS name has resolved
+     * once. Never fails.
+     */
     public Future<List<String>> find() {
         if (srvName.isEmpty()) {
             return Future.succeededFuture(known);
@@ -82,12 +86,12 @@ public final class Discovery {
                 .transform(_ -> Future.succeededFuture(known));
     }
 
-    /** The last result, without a lookup. */
+    /** Returns the coordinators' last known URLs, without a DNS lookup. */
     public List<String> known() {
         return known;
     }
 
-    /** Starts a lookup unless one is running. */
+    /** Starts a DNS lookup, unless one is in flight. */
     private synchronized CompletableFuture<Void> lookUp() {
         if (lookup.isDone()) {
             lookup = firstKnown(candidates(), 0)
@@ -125,7 +129,10 @@ public final class Discovery {
         return "http://" + srv.target().replaceFirst("\\.$", "") + ":" + srv.port();
     }
 
-    /** The URLs, sorted. When they are fewer than expected, those of the first {@code expect} pods of their set are added. */
+    /**
+     * Sorts the URLs. If there are fewer than {@code expect}, adds those of the StatefulSet's first {@code expect}
+     * pods.
+     */
     static List<String> withOtherPods(List<String> found, int expect) {
         Stream<String> derived = found.stream()
                 .filter(any -> found.size() < expect)

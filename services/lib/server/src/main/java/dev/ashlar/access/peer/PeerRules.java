@@ -25,20 +25,24 @@ import dev.ashlar.common.error.ErrorCode;
  * The rules for every HTTP call between stores and coordinators, on both sides. Thread-safe.
  *
  * <ol>
- *   <li>A request names its cluster once the sender knows it, and the receiver refuses another cluster before it acts.
- *       A request that names none is served.
- *   <li>Such a request also states its sender, and the receiver refuses a copy of its own cluster in the same way
+ *   <li>A request carries the cluster id once the sender knows it, and the receiver refuses a foreign id before it
+ *       acts. A request without an id is served.
+ *   <li>Such a request also identifies its sender, so the receiver can refuse processes of a clone of its cluster
  *       ({@link Senders}).
- *   <li>Only a refusal that demonstrably comes from an Ashlar process proves that nothing was executed. A caller that
- *       acts on a refusal asks {@link Responses}.
- *   <li>A failed lookup keeps the last address for as long as this cluster responds there ({@link Names}).
+ *   <li>Only a refusal that demonstrably comes from an Ashlar process proves that nothing was executed. Callers check
+ *       this with {@link Responses}.
+ *   <li>After a failed DNS lookup, a process keeps the last address for as long as this cluster responds there
+ *       ({@link Names}).
  * </ol>
  */
 public final class PeerRules {
     private static final CharSequence CLUSTER = HttpHeaders.createOptimized(ClusterHeader.NAME);
     private static final CharSequence SENDER = HttpHeaders.createOptimized(ClusterHeader.SENDER);
 
-    /** The read by which coordinators learn each other's addresses. A coordinator that has moved needs it first. */
+    /**
+     * Path of the call by which coordinators learn each other's addresses. It is exempt from the check of the sender's
+     * address, since a coordinator that has moved must make this call first.
+     */
     public static final String BOOTSTRAP = "/internal/v1/bootstrap";
 
     private final Names names;
@@ -69,16 +73,16 @@ public final class PeerRules {
         }
     }
 
-    /** The check of senders, which the Raft port shares. */
+    /** The check of peers' advertised addresses, which the Raft port also uses. */
     public Senders senders() {
         return senders;
     }
 
     /**
-     * Whether a request comes from another cluster than that of this process, or from a copy of it.
+     * Whether a request comes from another cluster, or from a clone of this one.
      *
-     * @param named the cluster that the request names; empty for none
-     * @param sender the statement of its sender; empty for none
+     * @param named the cluster id in the request; empty if absent
+     * @param sender the sender's identity, as {@link Senders#own} formats it; empty if absent
      */
     public boolean isOtherCluster(String named, String sender) {
         String own = named.isEmpty() ? "" : clusterId.get();
@@ -86,8 +90,9 @@ public final class PeerRules {
     }
 
     /**
-     * Checks the cluster and the sender that a received request names, and marks the response. A process without a cluster has no data
-     * to protect, and must respond to the coordinators that it is about to join.
+     * Checks the cluster id and the sender of an incoming request, and adds the cluster id to the response. A process
+     * that has not joined a cluster accepts every request: it has no data to protect, and must respond to the
+     * coordinators that it is about to join.
      *
      * @throws ApiException {@code no_leader}, which every sender understands as "nothing was executed, try again"
      */
@@ -119,10 +124,10 @@ public final class PeerRules {
     }
 
     /**
-     * Opens a request to a peer. The name is looked up off the event loop. Connections are pooled by address, so a pod
-     * that comes back with another one is found.
+     * Opens a request to a peer, resolving its host name off the event loop. Connections are pooled by IP address, so a
+     * pod that restarts with a new address is reached.
      *
-     * @param then continues with the request as the client provides it, before any change of threads
+     * @param then receives the HTTP client's future directly, without a switch of threads
      */
     public <T> Future<T> open(
             HttpClient client, RequestOptions request, Function<Future<HttpClientRequest>, Future<T>> then) {
@@ -131,7 +136,7 @@ public final class PeerRules {
             request.putHeader(CLUSTER, own).putHeader(SENDER, senders.own());
         }
         CompletableFuture<InetAddress> found = names.address(request.getHost());
-        // The usual case, on the way of every forwarded request: no hop to another turn of the loop.
+        // Fast path of every forwarded request: the address is cached, so continue without rescheduling.
         if (found.isDone() && !found.isCompletedExceptionally()) {
             return then.apply(connect(client, request, found.join()));
         }
@@ -150,12 +155,15 @@ public final class PeerRules {
                             open -> open.response().onSuccess(response -> checkFallback(host, address, response)))
                     : opened;
         } catch (IllegalStateException closed) {
-            // This process stops: its clients may be closed before its last requests are answered.
+            // During shutdown, the HTTP client may be closed while requests are still being served.
             return Future.failedFuture(closed);
         }
     }
 
-    /** A proxy's response decides nothing: the right peer may be restarting behind it. */
+    /**
+     * Confirms or rejects an address that was kept after a DNS failure, by the cluster id in a response. A proxy's
+     * response proves neither, since the right peer may be restarting behind it.
+     */
     private void checkFallback(String host, InetAddress address, HttpClientResponse response) {
         if (Responses.isOfOtherCluster(response.headers())) {
             names.reject(host, address);

@@ -10,9 +10,9 @@ import dev.ashlar.access.answer.ProblemAnswer;
 import dev.ashlar.common.cluster.ClusterHeader;
 
 /**
- * Checks for whether a response comes from an Ashlar process. A proxy responds in the place of a process that dies
- * during a request, with any status. Such a response is no refusal: the outcome is unknown, as if the connection had
- * broken.
+ * Distinguishes the responses of Ashlar processes from those of proxies. If a process dies during a request, a proxy
+ * may respond in its place, with any status. That response is not a refusal: the outcome is unknown, as if the
+ * connection had broken.
  */
 public final class Responses {
     private static final String HEADER_PREFIX = "Ashlar-";
@@ -27,7 +27,7 @@ public final class Responses {
         return isUnmarkedError(status, headers) && !hasErrorCode(headers, body);
     }
 
-    /** Whether a response is an error whose origin only its body can prove. */
+    /** Whether a response is an error without an Ashlar header, so that only its body can show who sent it. */
     public static boolean isUnmarkedError(int status, MultiMap headers) {
         return status / 100 != 2 && !isMarked(headers);
     }
@@ -43,14 +43,14 @@ public final class Responses {
     }
 
     /**
-     * Whether a process of another cluster has refused the request, and so has executed nothing. To a copy of a cluster,
-     * the original is another cluster.
+     * Whether a process of another cluster has refused the request without executing it. A clone and its original count
+     * as different clusters.
      */
     public static boolean isOfOtherCluster(MultiMap headers) {
         return ClusterHeader.OTHER.equals(headers.get(ClusterHeader.NAME));
     }
 
-    /** The reason to report for {@linkplain #isOfOtherCluster such a refusal}, after the address of its process. */
+    /** Describes {@linkplain #isOfOtherCluster another cluster's refusal}, as text to append to the peer's address. */
     public static String describeOtherCluster(MultiMap headers) {
         return headers.contains(ClusterHeader.SENDER)
                 ? " refuses this process, which it knows at another address"
@@ -69,7 +69,8 @@ public final class Responses {
     }
 
     private static boolean hasErrorCode(MultiMap headers, Buffer body) {
-        // The response to HEAD declares a body without having one. Such a request changes nothing.
+        // A response to HEAD has a Content-Length but no body to check. Trusting it is safe, since HEAD changes
+        // nothing.
         String length = headers.get(HttpHeaders.CONTENT_LENGTH);
         boolean isOfHead = body.length() == 0 && length != null && !length.equals("0");
         return isProblem(headers) && (isOfHead || body.toString().contains(ProblemAnswer.TYPE));

@@ -14,15 +14,15 @@ import org.slf4j.LoggerFactory;
 import dev.ashlar.common.Limits;
 
 /**
- * The check that keeps a copy of a cluster away from its original. A copy has the same cluster id, names and tokens, and
- * begins with the original's addresses in its map. Only the addresses that its processes advertise differ.
+ * Keeps a clone of a cluster from talking to its original. A clone has the same cluster id, names and tokens, and
+ * starts with the original's addresses in its shard map. Only the addresses that its processes advertise differ.
  *
  * <ol>
- *   <li>A process states its name and its advertised address in each request to a peer, and in each Raft handshake.
- *       The address of a socket is never compared, since proxies and NAT change it.
+ *   <li>A process sends its name and advertised address in each request to a peer, and in each Raft handshake. The
+ *       socket's address is never compared, since proxies and NAT change it.
  *   <li>A receiver that knows another address for that name refuses the sender.
- *   <li>An unknown name is admitted, and so is a sender that states nothing, like releases before 0.6.0.
- *   <li>Each check looks the address up again, so the refusal of a process that has moved ends when the map changes.
+ *   <li>An unknown name is admitted, and so is a sender without this information, such as a release before 0.6.0.
+ *   <li>Each check looks the address up again, so a process that has moved is admitted once the map is updated.
  * </ol>
  *
  * <p>Thread-safe.
@@ -31,7 +31,10 @@ public final class Senders {
     private static final Logger LOG = LoggerFactory.getLogger(Senders.class);
     private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /** The service of a process. A store and a coordinator on one machine both default to its host name. */
+    /**
+     * The type of a process. It qualifies the name, since a store and a coordinator on one machine both default to the
+     * host name.
+     */
     public enum Kind {
         STORE("store/"),
         COORDINATOR("coordinator/");
@@ -45,7 +48,7 @@ public final class Senders {
 
     private static final List<Kind> KINDS = List.of(Kind.values());
 
-    /** The addresses that a process knows of its peers. */
+    /** Lookup of the addresses at which this process knows its peers. */
     public interface Addresses {
         /** Returns the advertised {@code host:port} of a process's API, or an empty string. Must not block. */
         String of(Kind kind, String name);
@@ -80,7 +83,7 @@ public final class Senders {
     }
 
     /**
-     * Sets what this process states of itself, and where it looks up the others.
+     * Sets the identity that this process sends to its peers, and the lookup of their addresses.
      *
      * @param address the advertised {@code host:port} of this process's API
      */
@@ -89,19 +92,21 @@ public final class Senders {
         known = others;
     }
 
-    /** The statement of this process, such as {@code store/store-0@host:8080}; empty before {@link #identify}. */
+    /** The identity sent to peers, such as {@code store/store-0@host:8080}; empty before {@link #identify}. */
     public String own() {
         return own;
     }
 
-    /** Whether the sender with this statement is admitted. Records a refusal for {@link #warnings}. */
+    /** Whether the sender with this identity is admitted. A refusal is recorded for {@link #warnings}. */
     public boolean admits(String statement) {
         Optional<Sender> refused = Sender.parse(statement).filter(this::isKnownElsewhere);
         refused.ifPresent(this::recordRefusal);
         return refused.isEmpty();
     }
 
-    /** One line of the status for each sender that was refused in the last five minutes, and would be refused now. */
+    /**
+     * Returns a status warning for each sender that was refused in the last five minutes and would still be refused.
+     */
     public synchronized List<String> warnings() {
         forgetEnded();
         return refusedNanos.keySet().stream()

@@ -5,11 +5,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The settings of the framework for the API: without its look at addresses, and over TLS alone with
- * {@code ASHLAR_TLS_DIR}, one setting of ours instead of six. Pure.
+ * System properties that configure the API's HTTP server. They disable Quarkus's URI validation and, if
+ * {@code ASHLAR_TLS_DIR} is set, derive from it the six Quarkus settings that serve the API over TLS only.
  */
 public final class ApiProperties {
-    /** The name of the certificates in the registry of the framework. */
+    /** The name of the API's configuration in Quarkus's TLS registry. */
     public static final String CONFIGURATION = "api";
 
     private static final String NAME = "quarkus.tls." + CONFIGURATION + ".";
@@ -17,13 +17,13 @@ public final class ApiProperties {
     private ApiProperties() {}
 
     /**
-     * What is to be set before the framework starts.
+     * Returns the system properties to set before Quarkus starts.
      *
-     * @param environment the variables of the process
+     * @param environment the environment variables of the process
      */
     public static Map<String, String> of(Map<String, String> environment) {
         Map<String, String> properties = new LinkedHashMap<>();
-        // It would answer 400 without a word. The access filter refuses what is not valid, and says why.
+        // Quarkus's URI validation responds with an empty 400. The access filter refuses invalid paths with a reason.
         properties.put("vertx.disableURIValidation", "true");
         String directory = environment.getOrDefault("ASHLAR_TLS_DIR", "").strip();
         if (!directory.isEmpty()) {

@@ -28,32 +28,31 @@ import org.slf4j.LoggerFactory;
 import dev.ashlar.common.disk.StartRefusedException;
 
 /**
- * What this process shows to the others of the cluster, and whom it believes.
+ * The TLS certificate of this process and the CAs that it trusts.
  *
  * <ol>
- *   <li>{@code tls.crt}, {@code tls.key} and {@code ca.crt} of one directory, as cert-manager writes them. {@code ca.crt}
- *       may have several authorities.
- *   <li>Connections between processes are TLS 1.3; both sides show a certificate of an authority, and the name that was
- *       dialled must stand in that of the other.
- *   <li>Every five seconds the files are read; when they have changed, the next handshake uses what is in them. Sockets
- *       keep their options: Vert.x refuses connections for a moment when it gets new ones. Files that cannot be used
- *       change nothing, the log says so once. An expired certificate never replaces a valid one.
+ *   <li>One directory holds {@code tls.crt}, {@code tls.key} and {@code ca.crt}, as cert-manager writes them.
+ *       {@code ca.crt} may contain several CAs.
+ *   <li>Connections between processes use mutual TLS 1.3, with host name verification.
+ *   <li>The files are reloaded every five seconds, and the next handshake uses the new contents. The sockets' options
+ *       are not replaced, since Vert.x briefly refuses connections when they are. Invalid files are ignored and logged
+ *       once. An expired certificate never replaces a valid one.
  * </ol>
  *
- * <p>Any thread.
+ * <p>Thread-safe.
  */
 public final class Certificates implements AutoCloseable {
-    private static final long LOOK_MS = 5_000;
+    private static final long RELOAD_INTERVAL_MS = 5_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
     private static final Set<String> PROTOCOLS = Set.of("TLSv1.3");
     private static final long HANDSHAKE_MS = 5_000;
 
     /**
-     * The same certificate for each name that is dialled. The options of the framework copy the keys once for each name,
-     * and would never see new ones.
+     * Key options that use one key manager for all server names. Vert.x's own options copy the keys once for each name,
+     * and would never see a renewed certificate.
      */
-    private record Shown(KeyManagerFactory keys) implements KeyCertOptions {
+    private record SharedKeyOptions(KeyManagerFactory keys) implements KeyCertOptions {
         @Override
         public KeyCertOptions copy() {
             return this;
@@ -68,7 +67,7 @@ public final class Certificates implements AutoCloseable {
     private final Path directory;
     private final CurrentKeys keys;
     private final CurrentTrust trust;
-    private final KeyCertOptions shown;
+    private final KeyCertOptions keyOptions;
     private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("certificates").factory());
     private volatile Optional<ClientAuthorities> clients = Optional.empty();
@@ -81,55 +80,60 @@ public final class Certificates implements AutoCloseable {
         this.keys = new CurrentKeys(first.keys());
         this.trust = new CurrentTrust(first.trust());
         try {
-            this.shown = new Shown(KeyCertOptions.wrap(keys).getKeyManagerFactory(null));
+            this.keyOptions = new SharedKeyOptions(KeyCertOptions.wrap(keys).getKeyManagerFactory(null));
         } catch (Exception never) {
             throw new IllegalStateException("a factory of given keys", never);
         }
     }
 
     /**
-     * Reads the files and begins to look for changes.
+     * Loads the certificate files, and starts polling them for changes.
      *
-     * @throws StartRefusedException when one of them cannot be used
+     * @throws StartRefusedException if a file is missing or invalid
      */
     public static Certificates open(Path directory) {
         try {
             Certificates certificates = new Certificates(directory, Pem.read(directory));
             certificates.refresh(Instant.now());
             var unused = certificates.loop.scheduleWithFixedDelay(
-                    () -> certificates.refresh(Instant.now()), LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
+                    () -> certificates.refresh(Instant.now()),
+                    RELOAD_INTERVAL_MS,
+                    RELOAD_INTERVAL_MS,
+                    TimeUnit.MILLISECONDS);
             return certificates;
         } catch (IOException unusable) {
             throw new StartRefusedException("ASHLAR_TLS_DIR: " + unusable.getMessage());
         }
     }
 
-    /** Options of a client for HTTP that shows the certificate. */
+    /** Configures an HTTP client for mutual TLS with peers. */
     public HttpClientOptions client(HttpClientOptions options) {
-        return between(options).setVerifyHost(true);
+        return mutualTls(options).setVerifyHost(true);
     }
 
-    /** Options of a client for TCP that shows the certificate. */
+    /** Configures a TCP client for mutual TLS with peers. */
     public NetClientOptions client(NetClientOptions options) {
-        return between(options).setHostnameVerificationAlgorithm("HTTPS");
+        return mutualTls(options).setHostnameVerificationAlgorithm("HTTPS");
     }
 
-    /** Options of a server that accepts nobody without a certificate of an authority. */
+    /** Configures a TCP server for mutual TLS: clients must present a certificate from a trusted CA. */
     public NetServerOptions server(NetServerOptions options) {
-        return between(options).setClientAuth(ClientAuth.REQUIRED);
-    }
-
-    /** Gives the server of the API the certificate and the CAs, and has it run handshakes in Vert.x's internal pool. */
-    public void serveApi(HttpServerOptions options) {
-        // A handshake takes over a millisecond. After a failover, thousands would hold up Raft on the event loop.
-        showing(options).setSslEngineOptions(new JdkSSLEngineOptions().setUseWorkerThread(true));
+        return mutualTls(options).setClientAuth(ClientAuth.REQUIRED);
     }
 
     /**
-     * Has a server ask its clients for a certificate of the authorities in a file, which is read again like the others. A
-     * client may show none. To be called after {@link #serveApi}, for one server.
+     * Configures the API server with the certificate and the CAs, and moves its handshakes to Vert.x's internal pool.
+     */
+    public void serveApi(HttpServerOptions options) {
+        // A handshake takes over a millisecond. After a failover, thousands would hold up Raft on the event loop.
+        withKeysAndTrust(options).setSslEngineOptions(new JdkSSLEngineOptions().setUseWorkerThread(true));
+    }
+
+    /**
+     * Makes a server request optional client certificates, issued by the CAs in a file that is reloaded like the
+     * others. Call it after {@link #serveApi}, and for one server only.
      *
-     * @throws IOException when the file cannot be used
+     * @throws IOException if the file is missing or invalid
      */
     public void askClients(HttpServerOptions options, Path authorities) throws IOException {
         ClientAuthorities opened = new ClientAuthorities(authorities, trust);
@@ -152,8 +156,8 @@ public final class Certificates implements AutoCloseable {
         loop.shutdownNow();
     }
 
-    private <T extends TCPSSLOptions> T between(T options) {
-        showing(options)
+    private <T extends TCPSSLOptions> T mutualTls(T options) {
+        withKeysAndTrust(options)
                 .setSsl(true)
                 .setEnabledSecureTransportProtocols(PROTOCOLS)
                 .setSslHandshakeTimeout(HANDSHAKE_MS)
@@ -161,11 +165,11 @@ public final class Certificates implements AutoCloseable {
         return options;
     }
 
-    private TCPSSLOptions showing(TCPSSLOptions options) {
-        return options.setKeyCertOptions(shown).setTrustOptions(TrustOptions.wrap(trust));
+    private TCPSSLOptions withKeysAndTrust(TCPSSLOptions options) {
+        return options.setKeyCertOptions(keyOptions).setTrustOptions(TrustOptions.wrap(trust));
     }
 
-    /** Reads the files again. Returns what is wrong with them, and logs each problem once. */
+    /** Reloads the certificate files. Returns their problems, and logs each problem once. */
     synchronized List<String> refresh(Instant now) {
         List<String> problems = new ArrayList<>();
         try {

@@ -9,10 +9,10 @@ import java.util.List;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * The authorities whose certificates clients log in with, from one file.
+ * The CAs that issue the certificates with which clients log in, loaded from one file.
  *
- * <p>No authority of the cluster may be among them: the Raft port accepts every certificate of such an authority, so each
- * client would be a peer.
+ * <p>The file must not contain a CA of the cluster: the Raft port accepts every certificate from such a CA, so every
+ * client could act as a peer.
  */
 final class ClientAuthorities {
     private final Path file;
@@ -27,12 +27,12 @@ final class ClientAuthorities {
         this.trust = new CurrentTrust(parse(content));
     }
 
-    /** The trust manager for handshakes, which follows the file. */
+    /** The trust manager for client certificates, which is updated when the CA file changes. */
     CurrentTrust trust() {
         return trust;
     }
 
-    /** Reads the file again. Returns whether it has changed. One thread at a time. */
+    /** Reloads the CA file, and returns whether it has changed. Not thread-safe. */
     boolean refresh() throws IOException {
         byte[] now = Pem.bytes(file);
         if (Arrays.equals(now, content)) {

@@ -8,10 +8,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
- * The certificate that this process shows: each handshake takes the newest one. A handshake that has begun with the one
- * before ends with that, since the number of the certificate is part of its alias.
+ * Key manager whose certificate can be replaced at run time. New handshakes use the newest certificate. A handshake in
+ * progress keeps the previous one, since each alias includes the certificate's generation number.
  *
- * <p>Any thread.
+ * <p>Thread-safe.
  */
 final class CurrentKeys extends X509ExtendedKeyManager {
     private record Numbered(int number, X509ExtendedKeyManager keys, X509ExtendedKeyManager before) {}

@@ -13,13 +13,13 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import io.netty.handler.ssl.ResumableX509ExtendedTrustManager;
 
 /**
- * The CAs that this process trusts: each handshake takes the newest ones.
+ * Trust manager whose CAs can be replaced at run time. Each handshake uses the newest CAs.
  *
- * <p>The JDK checks no certificate when a session is resumed, so Netty has this class check it afterwards. That check can only
- * refuse, and a client with a renewed certificate would offer its old session again and again. So a session with a client
- * certificate is not resumable in TLS 1.3, and only until {@link #endSessions} in TLS 1.2.
+ * <p>The JDK checks no certificate when a session is resumed, so Netty has this class check it afterwards. That check
+ * can only refuse, and a client with a renewed certificate would offer its old session again and again. So a session
+ * with a client certificate is not resumable in TLS 1.3, and only until {@link #endSessions} in TLS 1.2.
  *
- * <p>Any thread.
+ * <p>Thread-safe.
  */
 final class CurrentTrust extends X509ExtendedTrustManager implements ResumableX509ExtendedTrustManager {
     /** The JDK's authentication type for TLS 1.3, whose cipher suites name no key exchange. */
@@ -74,8 +74,9 @@ final class CurrentTrust extends X509ExtendedTrustManager implements ResumableX5
         if (session.getProtocol().equals("TLSv1.3")) {
             session.invalidate();
         } else {
-            // The server has promised a ticket already, and would break that promise for an invalid session. A session
-            // with a value gets an empty ticket, and stays in the server's cache, from which it can be removed.
+            // In TLS 1.2 the server has already announced a session ticket, and would fail to send it for an
+            // invalidated session. A session with a bound value gets an empty ticket instead, and stays in the server's
+            // cache, where it can be invalidated later.
             session.putValue(CurrentTrust.class.getName(), true);
             resumable.add(session);
         }
@@ -97,7 +98,7 @@ final class CurrentTrust extends X509ExtendedTrustManager implements ResumableX5
         current.checkServerTrusted(chain, ANY_AUTH_TYPE);
     }
 
-    /** Makes the next handshake of each client with a certificate a full one. Open connections stay. */
+    /** Invalidates cached sessions with client certificates, to force full handshakes. Open connections stay open. */
     void endSessions() {
         resumable.removeIf(session -> {
             boolean isCached = session.getSessionContext() != null;

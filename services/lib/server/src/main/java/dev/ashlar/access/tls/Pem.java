@@ -38,7 +38,7 @@ record Pem(byte[] certificate, byte[] key, byte[] authority) {
                 bytes(directory.resolve(AUTHORITY)));
     }
 
-    /** The content of a file with certificates or a key. */
+    /** Reads a certificate or key file, refusing one that is too large. */
     static byte[] bytes(Path file) throws IOException {
         if (!Files.isReadable(file) || Files.size(file) > FILE_BYTES_MAX) {
             throw new IOException(
@@ -53,7 +53,7 @@ record Pem(byte[] certificate, byte[] key, byte[] authority) {
                 && Arrays.equals(authority, other.authority);
     }
 
-    /** The ends of validity of the certificates in a file, in seconds since 1970. */
+    /** Returns the expiry times of the certificates in a PEM file, in seconds since 1970. */
     static LongStream expiries(byte[] file) {
         try {
             return CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(file)).stream()
@@ -64,7 +64,10 @@ record Pem(byte[] certificate, byte[] key, byte[] authority) {
         }
     }
 
-    /** Why the certificate is not valid at a time; empty when it is. Clients may not need the rest of its chain. */
+    /**
+     * Returns a message if the leaf certificate is expired or not yet valid. The rest of the chain is not checked,
+     * since clients may not need it.
+     */
     Optional<String> dateProblem(Instant now) throws IOException {
         try {
             X509Certificate own = (X509Certificate)
@@ -80,13 +83,15 @@ record Pem(byte[] certificate, byte[] key, byte[] authority) {
         }
     }
 
-    /** The file from its first certificate on. A combined file may begin with the key. */
+    /** Returns the PEM data starting at the first certificate, since a combined file may begin with the key. */
     private byte[] leaf() {
         int start = new String(certificate, StandardCharsets.ISO_8859_1).indexOf("-----BEGIN CERTIFICATE");
         return Arrays.copyOfRange(certificate, Math.max(0, start), certificate.length);
     }
 
-    /** What shows the certificate. Fails when the key is not that of the certificate: the files are being replaced. */
+    /**
+     * Builds the key manager. Fails if the key does not match the certificate, as while the files are being replaced.
+     */
     X509ExtendedKeyManager keys() throws IOException {
         try {
             KeyManager[] managers = new PemKeyCertOptions()
@@ -97,7 +102,8 @@ record Pem(byte[] certificate, byte[] key, byte[] authority) {
             X509ExtendedKeyManager keys = (X509ExtendedKeyManager) managers[0];
             for (String type : new String[] {"EC", "RSA", "EdDSA"}) {
                 String[] aliases = keys.getServerAliases(type, null);
-                if (aliases != null && !fit(keys.getPrivateKey(aliases[0]), keys.getCertificateChain(aliases[0])[0])) {
+                if (aliases != null
+                        && !keyMatches(keys.getPrivateKey(aliases[0]), keys.getCertificateChain(aliases[0])[0])) {
                     throw new IOException(KEY + " is not the key of " + CERTIFICATE);
                 }
             }
@@ -109,13 +115,13 @@ record Pem(byte[] certificate, byte[] key, byte[] authority) {
         }
     }
 
-    /** What believes every authority of the file. */
+    /** Builds a trust manager for all CAs in {@code ca.crt}. */
     X509ExtendedTrustManager trust() throws IOException {
         return trust(authority, AUTHORITY);
     }
 
     /**
-     * A trust manager for the authorities of a file.
+     * Builds a trust manager for the CAs in a PEM file.
      *
      * @param name the file's name, for messages
      */
@@ -138,7 +144,7 @@ record Pem(byte[] certificate, byte[] key, byte[] authority) {
         }
     }
 
-    private static boolean fit(PrivateKey key, X509Certificate certificate) throws Exception {
+    private static boolean keyMatches(PrivateKey key, X509Certificate certificate) throws Exception {
         String algorithm =
                 switch (key.getAlgorithm()) {
                     case "EC" -> "SHA256withECDSA";

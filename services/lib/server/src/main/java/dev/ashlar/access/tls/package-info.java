@@ -1,5 +1,5 @@
 /**
- * The certificates of a process, from a mounted directory, read again when they change: for clients, for the other
- * processes, and for the API by {@link dev.ashlar.access.tls.ApiProperties}.
+ * The TLS certificates of a process, loaded from a mounted directory and reloaded when they change. They secure the
+ * connections of clients and peers; {@link dev.ashlar.access.tls.ApiProperties} enables TLS for the API.
  */
 package dev.ashlar.access.tls;

@@ -1,6 +1,6 @@
 package dev.ashlar.access.token;
 
-/** A file of tokens that cannot be used. The message says where and why, and quotes nothing of a token. */
+/** Thrown for an unreadable or invalid token file. The message locates the error, and never quotes a token. */
 public final class BadTokenFileException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -1,8 +1,8 @@
 package dev.ashlar.access.token;
 
 /**
- * One right.
+ * A role that a token has on a key prefix.
  *
- * @param prefix of the keys and names it is for; empty for all of them
+ * @param prefix the prefix of the keys and lock names that the grant covers; empty for all
  */
 public record Grant(String prefix, Role role) {}

@@ -1,6 +1,6 @@
 package dev.ashlar.access.token;
 
-/** What a grant permits. {@code ADMIN} and {@code PEER} know no prefix. */
+/** The access level of a grant. {@code ADMIN} and {@code PEER} are not restricted to a prefix. */
 public enum Role {
     READ,
     WRITE,

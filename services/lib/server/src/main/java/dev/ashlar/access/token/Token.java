@@ -6,26 +6,26 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Who calls, and what they may do. Knows no text of a token. Immutable.
+ * The identity and the permissions of a caller. Does not contain the token's secret. Immutable.
  *
  * <ol>
- *   <li>Admin may do all that clients can do; a peer may do all that, and call what only processes of the cluster call.
- *   <li>Write on a prefix permits reads there too.
- *   <li>A range is permitted when one grant covers all of it: its prefix must begin with the prefix of the grant.
- *   <li>Grants for a keyspace of etcd's API count there alone: see {@link #in}. All others are for the keyspace {@value
- *       #DEFAULT}, too.
+ *   <li>An administrator may make every client call. A peer may also make the cluster's internal calls.
+ *   <li>Write access to a prefix includes read access.
+ *   <li>A range is permitted if a single grant covers all of it: its prefix must begin with the grant's prefix.
+ *   <li>A grant for a keyspace applies only there: see {@link #in}. Grants without a keyspace also apply to the
+ *       keyspace {@value #DEFAULT}.
  * </ol>
  *
- * @param name for logs; tells nothing secret
- * @param keyspaces grants for keyspaces, by their names
+ * @param name identifies the token in logs; not secret
+ * @param keyspaces the grants for keyspaces, by keyspace name
  */
 public record Token(String name, List<Grant> grants, Map<String, List<Grant>> keyspaces) {
     private static final String DEFAULT = "default";
 
-    /** Who calls a process that asks for no tokens. */
+    /** The token of every caller while authentication is off. It has all permissions. */
     public static final Token ANYONE = new Token("anyone", List.of(new Grant("", Role.PEER)));
 
-    /** Who may do nothing. */
+    /** A token without any permission. */
     public static final Token NOBODY = new Token("nobody", List.of());
 
     /** A token without grants for keyspaces. */
@@ -33,18 +33,18 @@ public record Token(String name, List<Grant> grants, Map<String, List<Grant>> ke
         this(name, grants, Map.of());
     }
 
-    /** This token with the grants that count in a keyspace, and no others; without any when it is not for that keyspace. */
+    /** Returns this token with only the grants that apply in a keyspace, which may be none. */
     public Token in(String keyspace) {
         List<Grant> general = keyspace.equals(DEFAULT) || isAdmin() ? grants : List.of();
         List<Grant> own = keyspaces.getOrDefault(keyspace, List.of());
-        // Each request comes here twice, and a stream would cost it 3 %.
+        // No stream in the common case: this runs twice per request, and a stream would add 3 % to its cost.
         if (general.isEmpty() || own.isEmpty()) {
             return new Token(name, own.isEmpty() ? general : own);
         }
         return new Token(name, Stream.concat(general.stream(), own.stream()).toList());
     }
 
-    /** The keyspace of a token that has grants in exactly one. An administrator of the cluster has them in all. */
+    /** Returns the keyspace if this token has grants in exactly one. Empty for a cluster administrator, who has all. */
     public Optional<String> onlyKeyspace() {
         if (grants.isEmpty()) {
             return keyspaces.size() == 1
@@ -55,7 +55,7 @@ public record Token(String name, List<Grant> grants, Map<String, List<Grant>> ke
         return onlyDefault ? Optional.of(DEFAULT) : Optional.empty();
     }
 
-    /** Whether it may do everything that a client can do. */
+    /** Whether this token may make every client call. */
     public boolean isAdmin() {
         for (Grant grant : grants) {
             if (grant.role() == Role.ADMIN || grant.role() == Role.PEER) {
@@ -65,7 +65,7 @@ public record Token(String name, List<Grant> grants, Map<String, List<Grant>> ke
         return false;
     }
 
-    /** Whether it is another process of the cluster. */
+    /** Whether this is the token of the cluster's own processes. */
     public boolean isPeer() {
         for (Grant grant : grants) {
             if (grant.role() == Role.PEER) {
@@ -75,17 +75,17 @@ public record Token(String name, List<Grant> grants, Map<String, List<Grant>> ke
         return false;
     }
 
-    /** Whether it may read the key, or every key that begins with this. */
+    /** Whether this token may read the given key, or all keys with the given prefix. */
     public boolean mayRead(String keyOrPrefix) {
         return may(keyOrPrefix, false);
     }
 
-    /** Whether it may write the key, or every key that begins with this. */
+    /** Whether this token may write the given key, or all keys with the given prefix. */
     public boolean mayWrite(String keyOrPrefix) {
         return may(keyOrPrefix, true);
     }
 
-    /** Whether it may write at least one key. */
+    /** Whether this token may write at least one key. */
     public boolean mayWriteSomething() {
         return grants.stream().anyMatch(grant -> grant.role() != Role.READ);
     }

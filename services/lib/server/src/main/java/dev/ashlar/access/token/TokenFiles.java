@@ -18,19 +18,19 @@ import org.slf4j.LoggerFactory;
 import dev.ashlar.common.Limits;
 
 /**
- * The tokens of two mounted files, read again when they change.
+ * The client tokens and the peer tokens, loaded from two mounted files and reloaded when they change.
  *
  * <ol>
- *   <li>Every two seconds both files are read; only other bytes than before are parsed.
- *   <li>Files that cannot be used leave the tokens as they were: a slip in a Secret must not lock everybody out. The
- *       log says so once for each change.
+ *   <li>Both files are read every two seconds, and parsed only if their contents have changed.
+ *   <li>If a file is invalid, the previous tokens stay in effect, so that a mistake in a Secret cannot lock everybody
+ *       out. The error is logged once for each change.
  * </ol>
  *
- * <p>{@link #tokens} and {@link #peerToken} from any thread.
+ * <p>{@link #tokens} and {@link #peerToken} are thread-safe.
  */
 public final class TokenFiles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TokenFiles.class);
-    private static final long LOOK_MS = 2_000;
+    private static final long RELOAD_INTERVAL_MS = 2_000;
 
     private record Current(TokenTable table, String peerToken, byte[] clientsFile, byte[] peersFile) {}
 
@@ -49,15 +49,16 @@ public final class TokenFiles implements AutoCloseable {
     }
 
     /**
-     * Reads both and begins to look for changes.
+     * Loads the token files, and starts polling them for changes.
      *
-     * @param peers what the processes of the cluster show to each other; without it nothing internal can be called
+     * @param peers the file with the peer tokens; without it, no internal route can be called
      * @throws BadTokenFileException naming the file and what is wrong with it
      */
     public static TokenFiles open(Path clients, Optional<Path> peers) throws BadTokenFileException {
         byte[] peersFile = peers.isPresent() ? bytes(peers.get()) : new byte[0];
         TokenFiles files = new TokenFiles(clients, peers, parse(clients, bytes(clients), peers, peersFile));
-        var unused = files.loop.scheduleWithFixedDelay(files::look, LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
+        var unused = files.loop.scheduleWithFixedDelay(
+                files::reloadLoggingErrors, RELOAD_INTERVAL_MS, RELOAD_INTERVAL_MS, TimeUnit.MILLISECONDS);
         return files;
     }
 
@@ -66,7 +67,7 @@ public final class TokenFiles implements AutoCloseable {
         return current.table();
     }
 
-    /** What this process shows to the others; empty when there is none. */
+    /** The token that this process sends to its peers; empty if there is none. */
     public String peerToken() {
         return current.peerToken();
     }
@@ -76,16 +77,16 @@ public final class TokenFiles implements AutoCloseable {
         loop.shutdownNow();
     }
 
-    private void look() {
+    private void reloadLoggingErrors() {
         try {
-            lookOnce();
+            reload();
         } catch (RuntimeException bug) {
             LOG.error("the token files could not be checked", bug);
         }
     }
 
-    /** Reads again what has changed. */
-    synchronized void lookOnce() {
+    /** Reloads the token files if their contents have changed. */
+    synchronized void reload() {
         byte[] clientsFile = {};
         byte[] peersFile = {};
         try {

@@ -21,13 +21,16 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.ashlar.common.Limits;
 
 /**
- * Reads
- * {@code {"tokens":[{"token_sha256":"…","name":"…","grants":[{"prefix":"app/","role":"read|write"},{"role":"admin"}]}]}},
- * strictly: a mistyped field must not leave a token with other rights than its author meant. A grant with a
- * {@code "keyspace"} counts in that keyspace of etcd's API alone, and needs no prefix. Pure.
+ * Parser of token files. The file for clients has this form:
+ *
+ * <p>{@code {"tokens":[{"token_sha256":"…","name":"…","grants":[{"prefix":"app/","role":"read|write"}]}]}}
+ *
+ * <p>Parsing is strict, so that a mistyped field cannot give a token unintended permissions. The grant
+ * {@code {"role":"admin"}} takes no prefix. A grant with a {@code "keyspace"} applies only to that keyspace, and its
+ * prefix is optional.
  */
 final class TokenParser {
-    /** Shorter ones could be guessed; 32 characters of base64 are 192 bits. */
+    /** Minimum length of a peer token, against guessing: 32 characters of base64 are 192 bits. */
     static final int PEER_TOKEN_CHARS_MIN = 32;
 
     private static final ObjectMapper JSON = JsonMapper.builder()
@@ -38,19 +41,19 @@ final class TokenParser {
 
     private TokenParser() {}
 
-    /** The tokens of clients by the hash of their text. */
+    /** Parses the file of client tokens. Returns each token with the SHA-256 of its secret. */
     static List<Map.Entry<byte[], Token>> clients(byte[] file) throws BadTokenFileException {
         JsonNode root;
         try {
             root = JSON.readTree(file);
         } catch (JsonProcessingException bad) {
-            // The message of the parser would quote the text.
+            // Omit the JSON parser's message, which would quote the file's contents.
             throw new BadTokenFileException("it is not JSON (line "
                     + (bad.getLocation() == null ? "?" : bad.getLocation().getLineNr()) + ")");
         } catch (IOException impossible) {
             throw new IllegalStateException(impossible);
         }
-        only(root, "the file", Set.of("tokens"));
+        requireKnownFields(root, "the file", Set.of("tokens"));
         JsonNode tokens = root.path("tokens");
         if (!tokens.isArray() || tokens.size() > Limits.TOKENS_MAX) {
             throw new BadTokenFileException("\"tokens\" must be a list of at most " + Limits.TOKENS_MAX);
@@ -59,7 +62,7 @@ final class TokenParser {
         Set<String> hashes = new HashSet<>();
         for (int i = 0; i < tokens.size(); i++) {
             String where = "tokens[" + i + "]";
-            only(tokens.get(i), where, Set.of("token_sha256", "name", "grants"));
+            requireKnownFields(tokens.get(i), where, Set.of("token_sha256", "name", "grants"));
             String hash = tokens.get(i).path("token_sha256").asText("");
             if (!hash.matches("[0-9a-fA-F]{" + SHA_256_HEX_CHARS + "}")) {
                 throw new BadTokenFileException(where + ": \"token_sha256\" must be 64 hexadecimal digits");
@@ -106,7 +109,7 @@ final class TokenParser {
     }
 
     private static Grant grant(JsonNode node, String where) throws BadTokenFileException {
-        only(node, where, Set.of("keyspace", "prefix", "role"));
+        requireKnownFields(node, where, Set.of("keyspace", "prefix", "role"));
         Role role =
                 switch (node.path("role").asText("")) {
                     case "read" -> Role.READ;
@@ -128,7 +131,8 @@ final class TokenParser {
         return new Grant(prefix, role);
     }
 
-    private static void only(JsonNode node, String where, Set<String> fields) throws BadTokenFileException {
+    private static void requireKnownFields(JsonNode node, String where, Set<String> fields)
+            throws BadTokenFileException {
         if (!node.isObject()) {
             throw new BadTokenFileException(where + " must be an object");
         }
@@ -141,7 +145,7 @@ final class TokenParser {
         }
     }
 
-    /** The tokens of peers, one a line; the first is sent, all are taken, so that one can be exchanged for another. */
+    /** Parses the peer tokens, one per line. The first is sent and all are accepted, which allows rotation. */
     static List<String> peers(byte[] file) throws BadTokenFileException {
         List<String> tokens = new String(file, StandardCharsets.UTF_8)
                 .lines()

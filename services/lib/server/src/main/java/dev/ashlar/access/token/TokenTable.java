@@ -11,18 +11,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * All tokens that are valid now.
+ * Lookup table of the currently valid tokens, resistant to timing attacks.
  *
  * <ol>
- *   <li>A token that is shown is hashed with SHA-256: what an attacker sends decides nothing about the place where it
- *       is looked for, so the time of a look-up tells nothing of the tokens.
- *   <li>The candidates of that place are compared in constant time.
+ *   <li>A presented token is hashed with SHA-256 first. An attacker thus cannot choose the bucket that is searched, and
+ *       the lookup time reveals nothing about valid tokens.
+ *   <li>The hashes in that bucket are compared in constant time.
  * </ol>
  *
- * <p>Immutable; any thread.
+ * <p>Immutable.
  */
 public final class TokenTable {
-    /** No token is valid. */
+    /** A table without any valid token. */
     public static final TokenTable EMPTY = new TokenTable(Map.of(), Map.of());
 
     private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(TokenTable::digest);
@@ -30,18 +30,18 @@ public final class TokenTable {
     private record Entry(byte[] sha256, Token token) {}
 
     private final Object edition = new Object();
-    private final Map<Integer, Entry[]> places;
+    private final Map<Integer, Entry[]> buckets;
 
     private final Map<String, Token> byName;
 
-    private TokenTable(Map<Integer, Entry[]> places, Map<String, Token> byName) {
-        this.places = places;
+    private TokenTable(Map<Integer, Entry[]> buckets, Map<String, Token> byName) {
+        this.buckets = buckets;
         this.byName = byName;
     }
 
-    /** @param byHash valid tokens by the SHA-256 of their text, 32 bytes each */
+    /** Builds a table from tokens, each with the 32-byte SHA-256 of its secret. */
     static TokenTable of(List<Map.Entry<byte[], Token>> byHash) {
-        Map<Integer, Entry[]> places = new HashMap<>();
+        Map<Integer, Entry[]> buckets = new HashMap<>();
         Map<String, Token> byName = new HashMap<>();
         for (Map.Entry<byte[], Token> token : byHash) {
             if (!token.getValue().isPeer()) {
@@ -50,12 +50,12 @@ public final class TokenTable {
                         token.getValue(),
                         (one, other) -> one.equals(other) ? one : Token.NOBODY);
             }
-            places.merge(
-                    place(token.getKey()),
+            buckets.merge(
+                    bucket(token.getKey()),
                     new Entry[] {new Entry(token.getKey().clone(), token.getValue())},
                     TokenTable::append);
         }
-        return new TokenTable(Map.copyOf(places), Map.copyOf(byName));
+        return new TokenTable(Map.copyOf(buckets), Map.copyOf(byName));
     }
 
     private static Entry[] append(Entry[] old, Entry[] more) {
@@ -64,29 +64,29 @@ public final class TokenTable {
         return both;
     }
 
-    /** Stands for this table alone: what was found here may be remembered by it, without holding the table. */
+    /** An object unique to this table. Caches compare it to detect a reload without keeping the table alive. */
     public Object edition() {
         return edition;
     }
 
-    /** Whose token this text is. */
+    /** Looks up a token by its secret. */
     public Optional<Token> find(String text) {
         return find(sha256(text));
     }
 
-    /** Whether a text is the {@link #proof} of a token of the processes. */
+    /** Whether a string is the {@link #proof} of a valid peer token. */
     public boolean isPeerProof(String proof) {
         return proof.matches("[0-9a-f]{64}")
                 && find(HexFormat.of().parseHex(proof)).filter(Token::isPeer).isPresent();
     }
 
-    /** A text that shows the knowledge of a token, and is of no use as that token: its hash. */
+    /** Returns the hash of a token in hex. It proves knowledge of the token, but cannot be used as a bearer token. */
     public static String proof(String token) {
         return HexFormat.of().formatHex(sha256(token));
     }
 
     private Optional<Token> find(byte[] sha256) {
-        Entry[] candidates = places.get(place(sha256));
+        Entry[] candidates = buckets.get(bucket(sha256));
         if (candidates != null) {
             for (Entry candidate : candidates) {
                 if (MessageDigest.isEqual(candidate.sha256, sha256)) {
@@ -98,8 +98,8 @@ public final class TokenTable {
     }
 
     /**
-     * The token of a client who has proved its name in another way. It is {@link Token#NOBODY} when no token has the name, or
-     * several that permit different things.
+     * Returns the token with a given name, for a client that has authenticated by other means, such as a certificate.
+     * Returns {@link Token#NOBODY} if no token has the name, or if several with different grants do.
      */
     public Token named(String name) {
         return byName.getOrDefault(name, Token.NOBODY);
@@ -107,19 +107,18 @@ public final class TokenTable {
 
     /** All tokens except those of the cluster's processes. */
     public List<Token> ofClients() {
-        return places.values().stream()
+        return buckets.values().stream()
                 .flatMap(Arrays::stream)
                 .map(Entry::token)
                 .filter(token -> !token.isPeer())
                 .toList();
     }
 
-    /** SHA-256 of a token's text. */
     static byte[] sha256(String text) {
         return SHA_256.get().digest(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static int place(byte[] sha256) {
+    private static int bucket(byte[] sha256) {
         return (sha256[0] & 0xff) << 24 | (sha256[1] & 0xff) << 16 | (sha256[2] & 0xff) << 8 | sha256[3] & 0xff;
     }
 

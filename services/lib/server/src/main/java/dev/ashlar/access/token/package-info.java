@@ -1,6 +1,6 @@
 /**
- * Tokens and what they permit: read from mounted files, looked up by the hash of what a request shows. Pure but for
- * {@link dev.ashlar.access.token.TokenFiles}, which reads the files again when they change. No text of a token is kept,
- * logged or told anywhere; only the peers' own token is held in memory, since it must be sent.
+ * Tokens and their permissions, loaded from mounted files and looked up by the hash of the presented secret. Only
+ * {@link dev.ashlar.access.token.TokenFiles} does I/O, to reload the files when they change. This package never stores
+ * or logs a client's secret. It keeps the peer token in memory, since that must be sent.
  */
 package dev.ashlar.access.token;

@@ -9,7 +9,7 @@ import io.vertx.core.http.HttpServerOptions;
 import dev.ashlar.access.Access;
 
 /**
- * Gives the API the certificates of the process, which follow their files. The framework's own reload would set up TLS
+ * Configures the API server with the process's self-reloading certificates. Quarkus's own reload would set up TLS
  * again, and drop the connections that arrive at that moment.
  */
 @Singleton

@@ -8,19 +8,19 @@ import jakarta.ws.rs.ext.Provider;
 import jakarta.ws.rs.ext.WriterInterceptor;
 import jakarta.ws.rs.ext.WriterInterceptorContext;
 
-/** Ends the JSON that the framework writes with a line break, as the other routes do: shells read whole lines. */
+/** Appends a newline to the JSON responses of REST resources, as the other routes do, since shells read whole lines. */
 @Provider
 public class FinalNewline implements WriterInterceptor {
     @Override
     public void aroundWriteTo(WriterInterceptorContext response) throws IOException {
         if (response.getMediaType() != null && response.getMediaType().isCompatible(MediaType.APPLICATION_JSON_TYPE)) {
-            // The framework closes the stream within proceed, so nothing can be written afterwards.
+            // Quarkus closes the stream within proceed(), so nothing can be written afterwards.
             response.setOutputStream(new Lines(response.getOutputStream()));
         }
         response.proceed();
     }
 
-    /** A stream that completes its last line when it is closed. A relayed response has its line break already. */
+    /** Output stream that appends a newline on close, unless the output ends with one, as a relayed response does. */
     private static final class Lines extends FilterOutputStream {
         private boolean isInLine;
 

@@ -13,7 +13,7 @@ public final class ReportedVersion {
 
     private ReportedVersion() {}
 
-    /** @param setting {@code ASHLAR_VERSION} */
+    /** Returns the version from {@code setting}, the value of {@code ASHLAR_VERSION}, or else that of the build. */
     public static String of(Optional<String> setting) {
         return setting.map(ReportedVersion::tag)
                 .filter(tag -> !tag.isEmpty())

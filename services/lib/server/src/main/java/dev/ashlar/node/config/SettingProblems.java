@@ -12,8 +12,8 @@ import dev.ashlar.common.StoreId;
 import dev.ashlar.common.disk.StartRefusedException;
 
 /**
- * Collector of invalid settings: for each its name in the environment, its value, and what is permitted. All are
- * reported at once.
+ * Collects invalid settings, so that all are reported at once. Each message gives the environment variable, its value,
+ * and the permitted values.
  */
 public final class SettingProblems {
     private static final String ANY_DISK = "0000000000000000";
@@ -70,7 +70,7 @@ public final class SettingProblems {
         }
     }
 
-    /** Checks {@code ASHLAR_NODE}. The coordinators would refuse every heartbeat with a longer one. */
+    /** Checks {@code ASHLAR_NODE}. The coordinators would refuse every heartbeat with a node name that is too long. */
     public void node(String node) {
         if (node.length() > Limits.IDENTITY_CHARS_MAX) {
             problems.add("ASHLAR_NODE is longer than " + Limits.IDENTITY_CHARS_MAX + " characters");
@@ -96,14 +96,14 @@ public final class SettingProblems {
         }
     }
 
-    /** Checks a text that must not be empty. */
+    /** Checks that a setting is not blank. */
     public void text(String name, String value) {
         if (value.isBlank()) {
             problems.add(name + " must not be empty");
         }
     }
 
-    /** Checks a text that the caller can parse. */
+    /** Checks that {@code parser} accepts a setting. {@code permitted} describes the valid values for the message. */
     public void form(String name, String value, Function<String, Optional<?>> parser, String permitted) {
         if (parser.apply(value).isEmpty()) {
             problems.add(name + " is '" + value + "'; it must be " + permitted);

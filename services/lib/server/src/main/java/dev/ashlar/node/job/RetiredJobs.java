@@ -12,12 +12,12 @@ public final class RetiredJobs {
 
     private RetiredJobs() {}
 
-    /** Whether the arguments of the process name such a command. */
+    /** Whether the command line starts with one of the retired commands. */
     public static boolean isAsked(String... args) {
         return args.length > 0 && COMMANDS.contains(args[0]);
     }
 
-    /** Returns the exit code of the process. */
+    /** Prints that the command is obsolete, and returns the exit code 0. */
     public static int run(String... args) {
         System.out.println(String.join(" ", args) + ": nothing to do. Pods wait by themselves until they may stop;"
                 + " remove these Jobs from the manifests");

@@ -48,12 +48,12 @@ public final class KubernetesApi implements AutoCloseable {
         this.client = vertx.createHttpClient(options);
     }
 
-    /** {@link #ACCOUNT}, or the directory that a test of a process outside a pod provides. */
+    /** Returns the service account's directory: {@link #ACCOUNT}, unless a test overrides it in the environment. */
     public static Path account(Map<String, String> environment) {
         return Path.of(environment.getOrDefault("KUBERNETES_SERVICE_ACCOUNT_DIR", ACCOUNT.toString()));
     }
 
-    /** Whether this process runs in a pod that has a token. */
+    /** Whether this process runs in a pod with a service account token. */
     public static boolean isAvailable(Map<String, String> environment, Path account) {
         return !host(environment).isEmpty() && Files.isReadable(account.resolve("token"));
     }
@@ -72,7 +72,10 @@ public final class KubernetesApi implements AutoCloseable {
         return send(method, path, type, json);
     }
 
-    /** Creates or updates an object by server-side apply. Unlike a {@code POST}, a Role can permit that for one name. */
+    /**
+     * Creates or updates an object by server-side apply. Unlike a {@code POST}, RBAC can restrict this call to one
+     * object name.
+     */
     public HttpAnswer apply(String path, String manager, String json) throws IOException, InterruptedException {
         return send(
                 HttpMethod.PATCH, path + "?force=true&fieldManager=" + manager, "application/apply-patch+yaml", json);
@@ -103,7 +106,7 @@ public final class KubernetesApi implements AutoCloseable {
         }
     }
 
-    /** Token of the service account; empty without TLS, over which alone the token may be sent. */
+    /** Returns the service account's token, or an empty string without TLS: it must never be sent in plain text. */
     private String token() throws IOException {
         return tls ? Files.readString(account.resolve("token")).strip() : "";
     }

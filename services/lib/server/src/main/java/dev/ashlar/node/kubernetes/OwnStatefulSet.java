@@ -48,13 +48,15 @@ public final class OwnStatefulSet {
     }
 
     /**
-     * Returns how many replicas the set should have; empty outside Kubernetes. The number is 0 when the set or its
-     * namespace is being deleted. Some versions of Kubernetes delete roles before pods then, so a permission that is
-     * gone since the last request means the same. Others delete the pods first, and the set shows nothing. The
-     * number is also 0 when the set {@linkplain #isReplaced was replaced}.
+     * Returns the desired number of replicas of a StatefulSet; empty outside Kubernetes.
+     *
+     * <p>Returns 0 if the set or its namespace is being deleted, or if the set {@linkplain #isReplaced was replaced}.
+     * While a namespace is deleted, some Kubernetes versions remove Roles before pods, so losing the permission to read
+     * the set also counts as deletion. Other versions remove the pods first and leave the set unmarked, so the
+     * namespace is checked too.
      *
      * @param set the name of the StatefulSet
-     * @throws IOException when the API server does not tell the number; the message says why
+     * @throws IOException if the API server does not return the number; the message says why
      */
     public Optional<Integer> replicas(String set) throws IOException, InterruptedException {
         return replicas(set, true);
@@ -72,16 +74,16 @@ public final class OwnStatefulSet {
     private Optional<Integer> replicas(KubernetesApi api, String set, boolean readsNamespace)
             throws IOException, InterruptedException {
         String path = path(api, set);
-        HttpAnswer answer = api.get(path);
-        if (answer.status() == NOT_FOUND || (readBefore && NOT_ALLOWED.contains(answer.status()))) {
+        HttpAnswer response = api.get(path);
+        if (response.status() == NOT_FOUND || (readBefore && NOT_ALLOWED.contains(response.status()))) {
             rollout = Optional.empty();
             return Optional.of(0);
         }
-        if (answer.status() != OK) {
-            throw new IOException("the API server responded with " + answer.status() + " to GET " + path);
+        if (response.status() != OK) {
+            throw new IOException("the API server responded with " + response.status() + " to GET " + path);
         }
         readBefore = true;
-        JsonNode body = json.readTree(answer.body().getBytes());
+        JsonNode body = json.readTree(response.body().getBytes());
         rollout = Optional.of(rolloutOf(body));
         if (isBeingDeleted(body) || ownsNoPod(body) || (readsNamespace && isNamespaceBeingDeleted(api))) {
             return Optional.of(0);
@@ -94,25 +96,27 @@ public final class OwnStatefulSet {
     }
 
     /**
-     * Whether this pod is left from a deleted set, and another set has taken the name, as after a forced sync. The new set
-     * creates no pod while the old pod 0 exists, and does not notice when an old pod ends. So old pods must not wait for
-     * each other. False outside Kubernetes, and when the API server does not tell.
+     * Whether this pod is left from a deleted set, and another set has taken the name, as after a forced sync. The new
+     * set creates no pod while the old pod 0 exists, and does not notice when an old pod ends. So old pods must not
+     * wait for each other. False outside Kubernetes, and when the set cannot be read.
      */
     public boolean isReplaced(String set) throws InterruptedException {
         if (!KubernetesApi.isAvailable(environment, account)) {
             return false;
         }
         try (KubernetesApi api = new KubernetesApi(vertx, environment, account)) {
-            HttpAnswer answer = api.get(path(api, set));
-            return answer.status() == OK
-                    && ownsNoPod(json.readTree(answer.body().getBytes()));
-        } catch (IOException notTold) {
-            LOG.debugf("cannot read the StatefulSet %s: %s", set, notTold.getMessage());
+            HttpAnswer response = api.get(path(api, set));
+            return response.status() == OK
+                    && ownsNoPod(json.readTree(response.body().getBytes()));
+        } catch (IOException unreadable) {
+            LOG.debugf("cannot read the StatefulSet %s: %s", set, unreadable.getMessage());
             return false;
         }
     }
 
-    /** Whether the controller has counted the set's pods, and found none. It adopts orphans before it counts. */
+    /**
+     * Whether the StatefulSet controller has counted the set's pods and found none. Orphans are adopted before that.
+     */
     public static boolean ownsNoPod(JsonNode set) {
         return set.at("/status/observedGeneration").asLong() > 0
                 && set.at("/status/replicas").asInt() == 0;
@@ -122,7 +126,10 @@ public final class OwnStatefulSet {
         return "/apis/apps/v1/namespaces/" + api.namespace() + "/statefulsets/" + set;
     }
 
-    /** The rollout as of the last request. A store that is told to stop makes one at once, so a new step shows promptly. */
+    /**
+     * The rollout state from the last read of the StatefulSet. A store that is told to stop reads the set at once, so a
+     * new rollout step is noticed promptly.
+     */
     public Optional<RolloutTarget> rollout() {
         return rollout;
     }
@@ -143,11 +150,13 @@ public final class OwnStatefulSet {
                 !set.at("/status/currentRevision").equals(set.at("/status/updateRevision")));
     }
 
-    /** Roles of earlier manifests do not permit the question: the answer is no then. */
+    /**
+     * Whether the pod's namespace is being deleted. False if it cannot be read, as with the Roles of older manifests.
+     */
     private boolean isNamespaceBeingDeleted(KubernetesApi api) throws IOException, InterruptedException {
-        HttpAnswer answer = api.get("/api/v1/namespaces/" + api.namespace());
-        return answer.status() == OK
-                && isBeingDeleted(json.readTree(answer.body().getBytes()));
+        HttpAnswer response = api.get("/api/v1/namespaces/" + api.namespace());
+        return response.status() == OK
+                && isBeingDeleted(json.readTree(response.body().getBytes()));
     }
 
     private static boolean isBeingDeleted(JsonNode object) {
@@ -155,8 +164,8 @@ public final class OwnStatefulSet {
     }
 
     /**
-     * Reads the set periodically until the process ends; returns at once outside Kubernetes. Logs a warning when the first
-     * request fails, since a scale-in and a stop of the whole set depend on the permission.
+     * Polls the StatefulSet until the process ends; returns at once outside Kubernetes. Logs a warning when the first
+     * request fails, since a scale-in and a stop of the whole set need the permission to read it.
      */
     public void follow(String set) {
         try {
@@ -168,17 +177,18 @@ public final class OwnStatefulSet {
         }
     }
 
-    /** Returns whether this process runs in a pod. */
+    /** Reads the StatefulSet once. Returns false outside Kubernetes, which ends the polling. */
     private boolean poll(String set, boolean warns) throws InterruptedException {
         try {
             return replicas(set, false).isPresent();
-        } catch (IOException | RuntimeException notTold) { // Vert.x throws the latter while the process ends.
+            // Vert.x throws a RuntimeException while the process shuts down.
+        } catch (IOException | RuntimeException unreadable) {
             rollout = Optional.empty();
             LOG.logf(
                     warns ? Logger.Level.WARN : Logger.Level.DEBUG,
                     "this pod cannot read its StatefulSet: a scale-in will not move its replicas away, and a stop of all pods"
                             + " will take minutes. Allow its service account to get StatefulSets. %s",
-                    notTold.getMessage());
+                    unreadable.getMessage());
             return true;
         }
     }

@@ -10,12 +10,12 @@ import io.smallrye.config.SmallRyeConfig;
 import org.eclipse.microprofile.config.ConfigProvider;
 
 /**
- * Shutdown listener that runs the stop of a service before the framework's own shutdown, which closes the API first.
- * Without it the API would be closed while the service still waits or transfers leaderships, and requests that could be
- * answered would fail (S6).
+ * Shutdown listener that runs the stop of a service before Quarkus's own shutdown, which closes the API first. Without
+ * it the API would be closed while the service still waits or transfers leaderships, and requests that could be served
+ * would fail (S6).
  *
- * <p>The framework's shutdown hook waits for its listeners, but only extensions can register them. So this class
- * registers itself through the recorder that extensions use.
+ * <p>Quarkus's shutdown hook waits for its listeners, but only extensions can register them. So this class registers
+ * itself through the recorder that extensions use.
  */
 public final class BeforeShutdown implements ShutdownListener {
     private final Runnable stop;

@@ -13,7 +13,7 @@ import org.jboss.logging.Logger;
 
 /**
  * The file {@code running} in a data directory, by which a process learns that its predecessor crashed: a planned stop
- * removes it. The file only informs people, so a disk that refuses it stops nothing. Older versions ignore it.
+ * removes it. The file is only diagnostic, so a failure to write it is not fatal. Older versions ignore it.
  */
 public final class RunMarker {
     private static final Logger LOG = Logger.getLogger(RunMarker.class);

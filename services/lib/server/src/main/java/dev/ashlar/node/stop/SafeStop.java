@@ -21,11 +21,11 @@ import dev.ashlar.common.cluster.GateAnswer;
  */
 public final class SafeStop {
     private static final Logger LOG = Logger.getLogger(SafeStop.class);
-    private static final long ASK_EVERY_MS = 500;
+    private static final long POLL_INTERVAL_MS = 500;
 
     /**
-     * A request for the permission to stop. If the coordinators cannot be asked, the answer contains that as a reason
-     * against the stop.
+     * Requests permission to stop from the coordinators. If they are unreachable, the response lists that as a reason
+     * not to stop.
      */
     @FunctionalInterface
     public interface Question {
@@ -41,7 +41,7 @@ public final class SafeStop {
         return stop;
     }
 
-    /** Ends the wait. Thread-safe. */
+    /** Stops waiting for the permission to stop. Thread-safe. */
     void endWait() {
         signalled.set(true);
     }
@@ -51,21 +51,21 @@ public final class SafeStop {
      *
      * @return whether the permission was given
      */
-    public boolean await(Question question, long timeoutMs) throws InterruptedException {
+    public boolean await(Question request, long timeoutMs) throws InterruptedException {
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         List<String> reported = List.of();
         while (!signalled.get() && System.nanoTime() - endNanos < 0) {
-            GateAnswer answer = question.ask();
-            if (answer.reasons().isEmpty()) {
+            GateAnswer response = request.ask();
+            if (response.reasons().isEmpty()) {
                 return true;
             }
-            if (!answer.reasons().equals(reported)) {
-                reported = answer.reasons();
+            if (!response.reasons().equals(reported)) {
+                reported = response.reasons();
                 LOG.infof(
                         "stop requested, but the cluster still needs this process; still serving until it may stop: %s",
                         String.join("; ", reported));
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ASK_EVERY_MS));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MS));
         }
         if (timeoutMs > 0) {
             LOG.warnf(

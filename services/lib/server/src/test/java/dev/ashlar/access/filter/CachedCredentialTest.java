@@ -19,19 +19,19 @@ class CachedCredentialTest {
     /** Regression: each request with a token hashed it anew, which took 7 to 9 % of the CPU of a get. */
     @Test
     void sameTextIsKnownAgain() {
-        assertThat(shown.isAgain(edition, "Bearer abc")).isTrue();
+        assertThat(shown.matches(edition, "Bearer abc")).isTrue();
         assertThat(shown.token()).isSameAs(TOKEN);
     }
 
     @Test
     void anyOtherTextIsNot() {
         for (String other : List.of("Bearer abd", "Bearer ab", "Bearer abcd", "bearer abc", "")) {
-            assertThat(shown.isAgain(edition, other)).as(other).isFalse();
+            assertThat(shown.matches(edition, other)).as(other).isFalse();
         }
     }
 
     @Test
     void nothingIsKnownOnceTheTokensWereReadAgain() {
-        assertThat(shown.isAgain(new Object(), "Bearer abc")).isFalse();
+        assertThat(shown.matches(new Object(), "Bearer abc")).isFalse();
     }
 }

@@ -37,18 +37,18 @@ class TokenFilesTest {
     void readsAgainWhatHasChangedAndKeepsTheTokensWhenItIsBad() throws Exception {
         try (TokenFiles files = open(client("old", "\"role\":\"admin\""))) {
             Object before = files.tokens().edition();
-            files.lookOnce();
+            files.reload();
             assertThat(files.tokens().edition()).isSameAs(before);
             Files.writeString(dir.resolve("tokens"), client("new", "\"role\":\"admin\""));
-            files.lookOnce();
+            files.reload();
             assertThat(files.tokens().edition()).isNotSameAs(before);
             assertThat(files.tokens().find("old")).isEmpty();
             assertThat(files.tokens().find("new")).isPresent();
             Files.writeString(dir.resolve("tokens"), "{\"tokens\": [");
-            files.lookOnce();
+            files.reload();
             assertThat(files.tokens().find("new")).isPresent();
             Files.delete(dir.resolve("tokens"));
-            files.lookOnce();
+            files.reload();
             assertThat(files.tokens().find("new")).isPresent();
         }
     }
@@ -58,7 +58,7 @@ class TokenFilesTest {
         try (TokenFiles files = open(client("x", "\"role\":\"admin\""))) {
             String next = "n".repeat(40);
             Files.writeString(dir.resolve("peer"), PEER + "\n" + next + "\n");
-            files.lookOnce();
+            files.reload();
             assertThat(files.peerToken()).isEqualTo(PEER);
             assertThat(files.tokens().find(next).orElseThrow().isPeer()).isTrue();
         }
