@@ -8,12 +8,12 @@ import dev.ashlar.bench.load.KeyChoice;
 import dev.ashlar.bench.load.Payload;
 import dev.ashlar.bench.load.Workload;
 
-/** The options that every command with load shares. */
+/** Command-line options shared by all commands that generate load. */
 public final class LoadOptions {
     /** The prefix of every key that a benchmark writes. */
     public static final String KEY_PREFIX = "bench/";
 
-    /** Which keys are drawn. */
+    /** The probability distribution from which keys are chosen. */
     public enum Keys {
         UNIFORM,
         ZIPF
@@ -68,42 +68,39 @@ public final class LoadOptions {
             description = "Client threads (default ${DEFAULT-VALUE}).")
     int threads;
 
-    /** Seconds before counting. */
+    /** Duration of the warm-up before the measurement, in seconds. */
     public int warmUpSeconds() {
         return warmUpSeconds;
     }
 
-    /** Seconds counted. */
+    /** Duration of the measurement, in seconds. */
     public int seconds() {
         return seconds;
     }
 
-    /** Client threads. */
     public int threads() {
         return threads;
     }
 
-    /** How many keys. */
+    /** Number of distinct keys. */
     public int keys() {
         return keys;
     }
 
-    /** Bytes of a key. */
     public int keyBytes() {
         return keyBytes;
     }
 
-    /** Bytes of a value. */
     public int valueBytes() {
         return valueBytes;
     }
 
-    /** The keys and values. */
+    /** Generates the keys and values of a run. */
     public Payload payload() {
         return Payload.of(KEY_PREFIX, keys, keyBytes, valueBytes, 42);
     }
 
-    /** The keys and values for these workloads: transactions need keys that share a shard. At least {@link #keys}. */
+    /** Generates at least {@link #keys} keys, and values. For transactions, keys come in groups that share a shard. */
     public Payload payload(List<Workload> workloads) {
         int groups = (keys + Payload.GROUP - 1) / Payload.GROUP;
         return workloads.contains(Workload.TXN)
@@ -111,7 +108,7 @@ public final class LoadOptions {
                 : payload();
     }
 
-    /** How keys are drawn. */
+    /** Returns the key distribution that {@code --choice} selects. */
     public KeyChoice keyChoice() {
         return switch (choice) {
             case UNIFORM -> new KeyChoice.Uniform(keys);

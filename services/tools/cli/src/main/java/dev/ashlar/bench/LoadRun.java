@@ -20,9 +20,9 @@ import dev.ashlar.bench.load.Target;
 import dev.ashlar.bench.load.Workload;
 import dev.ashlar.bench.report.ResultTable;
 
-/** The options of load against a running cluster, and the run: for a command that knows the endpoints and the token. */
+/** The options of {@code ashlar bench} and the code that runs it. The caller supplies the endpoints and the token. */
 public final class LoadRun {
-    /** What speaks on the other side. */
+    /** The API through which the benchmark sends its load. */
     public enum Api {
         ASHLAR,
         ETCD_GRPC,
@@ -84,10 +84,10 @@ public final class LoadRun {
     LoadOptions load;
 
     /**
-     * Runs everything that was asked for, one after another.
+     * Runs each requested workload with each requested number of clients, in sequence.
      *
-     * @param token may be empty
-     * @return a Markdown table
+     * @param token the bearer token; may be empty
+     * @return the results as a Markdown table
      */
     public String run(List<URI> endpoints, String token) throws InterruptedException {
         List<LoadResult> results = new ArrayList<>();

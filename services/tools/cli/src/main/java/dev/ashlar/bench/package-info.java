@@ -1,5 +1,5 @@
 /**
- * {@code ashlar bench}: load against a running cluster. The options and the run are here; load, protocols and tables
- * have packages of their own.
+ * {@code ashlar bench}, which generates load against a running cluster. This package has the options and the entry
+ * point; the load generator, the protocols and the reports are in subpackages.
  */
 package dev.ashlar.bench;

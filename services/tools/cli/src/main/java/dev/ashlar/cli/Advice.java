@@ -5,17 +5,14 @@ import dev.ashlar.client.error.UnknownOutcomeException;
 import dev.ashlar.client.error.UnreachableException;
 import dev.ashlar.common.error.ErrorCode;
 
-/**
- * A call that did not succeed, for a person: one line with the code, what was wrong and what to do about it, and the
- * exit code.
- */
+/** Turns a failed API call into an exit code and a one-line message that says what went wrong and what to do. */
 final class Advice {
     private Advice() {}
 
     static CliException of(AshlarException failure) {
         return switch (failure) {
-            case UnreachableException nobody ->
-                new CliException(ExitCode.UNREACHABLE, with(nobody.detail(), unreachable(nobody)));
+            case UnreachableException unreachable ->
+                new CliException(ExitCode.UNREACHABLE, with(unreachable.detail(), unreachable(unreachable)));
             case UnknownOutcomeException unknown ->
                 new CliException(ExitCode.UNREACHABLE, with(unknown.detail(), unknown(unknown)));
             default -> refused(failure);
@@ -28,7 +25,7 @@ final class Advice {
         }
         ErrorCode code = failure.known().get();
         return failure.status() == 0
-                // It was not sent.
+                // The client rejected the request without sending it.
                 ? new CliException(ExitCode.USAGE, failure.detail())
                 : new CliException(ExitCode.of(code), with(failure.getMessage(), advice(code)));
     }
@@ -44,8 +41,8 @@ final class Advice {
         };
     }
 
-    private static String unreachable(UnreachableException nobody) {
-        return nobody.untrusted()
+    private static String unreachable(UnreachableException unreachable) {
+        return unreachable.untrusted()
                 ? "Give the CA certificate with --cacert or ASHLAR_CA_FILE."
                 : "Is the cluster running? Start one with `ashlar dev` (`make run`), or give its address with --endpoint or"
                         + " ASHLAR_ENDPOINT.";

@@ -2,7 +2,7 @@ package dev.ashlar.cli;
 
 import java.util.Objects;
 
-/** Ends a command with one line for the user and an exit code. Has no stack trace: it is an answer, not a fault. */
+/** Ends a command with a one-line message and an exit code. It has no stack trace, since it does not indicate a bug. */
 public final class CliException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

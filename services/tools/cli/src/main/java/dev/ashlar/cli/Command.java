@@ -3,21 +3,24 @@ package dev.ashlar.cli;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** One word of the command line. An object runs once. */
+/** A subcommand of {@code ashlar}, such as {@code get}. Each instance runs once. */
 public interface Command {
-    /** What it takes. */
+    /** The command's arguments, options and help text. */
     Syntax syntax();
 
-    /** What its help says besides: options of another program, say. */
+    /** Additional text for the command's help, such as options that another parser handles. */
     default String moreHelp() {
         return "";
     }
 
-    /** Whether it takes {@code --keyspace} and {@code ASHLAR_KEYSPACE}. Other commands refuse the first and ignore the second. */
+    /**
+     * Whether the command supports {@code --keyspace} and {@code ASHLAR_KEYSPACE}. Other commands refuse the option and
+     * ignore the variable.
+     */
     default boolean usesKeyspace() {
         return false;
     }
 
-    /** Does it, and gives the exit code. It ends with a {@link CliException} for what a user can cause. */
+    /** Runs the command and returns its exit code. Errors that a user can cause are thrown as {@link CliException}. */
     int run(Session session, Given given) throws InterruptedException;
 }

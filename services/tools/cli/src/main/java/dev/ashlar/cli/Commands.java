@@ -34,9 +34,9 @@ import dev.ashlar.cli.command.TxnCommand;
 import dev.ashlar.cli.command.UndrainCommand;
 import dev.ashlar.cli.command.WatchCommand;
 
-/** The words of the command line. Only the class of the one that runs is loaded. */
+/** The registry of subcommands. Only the class of the command that runs is loaded. */
 public final class Commands {
-    /** Words that belong together, under a heading of the help. */
+    /** Names of related commands, which the help lists under one heading. */
     public record Group(String heading, List<String> words) {}
 
     public static final List<Group> GROUPS = List.of(

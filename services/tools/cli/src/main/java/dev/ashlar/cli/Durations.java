@@ -3,14 +3,14 @@ package dev.ashlar.cli;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Times on the command line: {@code 500ms}, {@code 30s}, {@code 5m}, {@code 12h}, {@code 7d}. */
+/** Parses durations on the command line: {@code 500ms}, {@code 30s}, {@code 5m}, {@code 12h}, {@code 7d}. */
 public final class Durations {
-    /** So many digits of days fit in a long as milliseconds. */
+    /** At most 11 digits, so that even a number of days fits in a long as milliseconds. */
     private static final Pattern DURATION = Pattern.compile("(\\d{1,11})(ms|s|m|h|d)");
 
     private Durations() {}
 
-    /** Milliseconds; what is no time is a wrong command line. */
+    /** Parses a duration into milliseconds. Invalid input is a usage error. */
     public static long ms(String option, String text) {
         Matcher time = DURATION.matcher(text);
         if (!time.matches()) {

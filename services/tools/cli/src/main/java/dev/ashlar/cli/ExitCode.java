@@ -2,9 +2,9 @@ package dev.ashlar.cli;
 
 import dev.ashlar.common.error.ErrorCode;
 
-/** What the process ends with. Scripts rely on the numbers; they never change. */
+/** The exit codes of the process. Scripts rely on the numbers, so they never change. */
 public enum ExitCode {
-    /** It was done. */
+    /** The command succeeded. */
     OK(0),
     /** A negative result: no such key, or a check that is false. */
     NO(1),
@@ -12,11 +12,11 @@ public enum ExitCode {
     USAGE(2),
     /** The cluster (or this machine) refused; the message says why. */
     REFUSED(3),
-    /** Nobody responded, or nobody who could decide: the outcome of a write may be unknown, and the message says so. */
+    /** No server responded, or there is no leader. The outcome of a write may be unknown; the message says if it is. */
     UNREACHABLE(4),
-    /** The user's command is there and cannot be run, as shells say it. */
+    /** The user's command exists but cannot be executed. Shells use the same code. */
     NOT_EXECUTABLE(126),
-    /** The user's command does not exist, as shells say it. */
+    /** The user's command was not found. Shells use the same code. */
     NO_COMMAND(127);
 
     private final int number;

@@ -5,7 +5,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 
-/** Why a file cannot be read or written, in words: the exceptions of the JDK often say its name alone. */
+/** Describes a file error for the user, since the JDK's exceptions often give only the file name. */
 public final class FileTrouble {
     private FileTrouble() {}
 

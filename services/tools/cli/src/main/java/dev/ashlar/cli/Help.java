@@ -6,16 +6,16 @@ import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.common.syntax.Usage;
 import dev.ashlar.common.syntax.Words;
 
-/** What {@code ashlar help} prints, and the response to a word that is no command. */
+/** The text of {@code ashlar help}, and the error message for an unknown command. */
 final class Help {
-    /** Commands that a mistyped word may be taken for: none that deletes, replaces or moves anything. */
-    private static final List<String> HARMLESS = List.of(
+    /** Commands that may be suggested for a typo. Destructive commands are left out. */
+    private static final List<String> SUGGESTIBLE = List.of(
             "get", "put", "ls", "history", "watch", "lock", "locks", "export", "diff", "status", "events", "gate",
             "backup", "dev", "context");
 
     private Help() {}
 
-    /** Of the whole command line. */
+    /** Returns the general help, which lists all commands. */
     static String all() {
         StringBuilder text = new StringBuilder("Talks to an Ashlar cluster, or starts one on this machine.\n\n"
                 + "Usage: ashlar COMMAND [OPTIONS] [ARGUMENTS]\n");
@@ -50,14 +50,14 @@ final class Help {
         return text.toString();
     }
 
-    /** Of one command. */
+    /** Returns the help of one command. */
     static String of(Command command) {
         Syntax syntax = command.syntax();
         return Usage.of(syntax) + command.moreHelp()
                 + "\nEvery command also takes --endpoint, --output and others: `ashlar help` lists them.\n";
     }
 
-    /** What to do instead of a word that is no command. */
+    /** Returns the error message for an unknown command, with a suggestion of what to use instead. */
     static String unknown(String word) {
         String instead =
                 switch (word) {
@@ -81,7 +81,7 @@ final class Help {
                     case "compare" -> "to compare a file with the cluster, use `ashlar diff FILE`";
                     case "config", "use" -> "to save a cluster under a name, use `ashlar context`";
                     default -> {
-                        String near = Words.nearest(word, HARMLESS);
+                        String near = Words.nearest(word, SUGGESTIBLE);
                         yield near.isEmpty() ? "`ashlar help` lists the commands" : "is `ashlar " + near + "` meant?";
                     }
                 };

@@ -20,11 +20,11 @@ public final class Main {
         try {
             exit = run(terminal, TypedArguments.of(args));
         } catch (CliException notText) {
-            exit = tell(terminal, notText);
+            exit = report(terminal, notText);
         } catch (RuntimeException | Error fault) {
-            // The JVM would end with 1, which says "not found" to a script.
+            // The JVM would exit with 1, which scripts would read as "not found".
             fault.printStackTrace(terminal.err());
-            exit = tell(terminal, new CliException(ExitCode.REFUSED, "this is a bug in ashlar: " + fault));
+            exit = report(terminal, new CliException(ExitCode.REFUSED, "this is a bug in ashlar: " + fault));
         }
         System.exit(exit);
     }
@@ -37,18 +37,18 @@ public final class Main {
             terminal.out().flush();
         } catch (UsageException wrong) {
             terminal.err().println(Usage.line(wrong.syntax()));
-            exit = tell(
+            exit = report(
                     terminal,
                     new CliException(
                             ExitCode.USAGE,
                             wrong.getMessage() + (wrong.getMessage().endsWith("?") ? "" : ".") + " `ashlar help "
                                     + wrong.syntax().name() + "` says more."));
-        } catch (CliException told) {
-            exit = tell(terminal, told);
+        } catch (CliException failure) {
+            exit = report(terminal, failure);
         } catch (AshlarException refused) {
-            exit = tell(terminal, Advice.of(refused));
+            exit = report(terminal, Advice.of(refused));
         } catch (InvalidPathException unnameable) {
-            exit = tell(
+            exit = report(
                     terminal,
                     new CliException(
                             ExitCode.USAGE,
@@ -112,10 +112,10 @@ public final class Main {
         return ExitCode.OK.number();
     }
 
-    private static int tell(Terminal terminal, CliException told) {
-        if (!told.getMessage().isEmpty()) {
-            terminal.err().println("ashlar: " + told.getMessage());
+    private static int report(Terminal terminal, CliException failure) {
+        if (!failure.getMessage().isEmpty()) {
+            terminal.err().println("ashlar: " + failure.getMessage());
         }
-        return told.exit().number();
+        return failure.exit().number();
     }
 }

@@ -12,20 +12,20 @@ import org.graalvm.nativeimage.c.function.CFunction;
 import org.graalvm.nativeimage.c.type.CIntPointer;
 
 /**
- * Whether anybody still reads the standard output of this process. A command that waits for events learns it otherwise
- * with the next event only, which may never come: {@code ashlar watch | head -1} would stay. Asks {@code poll(2)}, as
+ * Detects that the reader of this process's standard output has exited. Without it, a command that waits for events
+ * would notice only at its next write, so {@code ashlar watch | head -1} could hang forever. Uses {@code poll(2)}, as
  * {@code tail -f} does.
  */
 final class PipeReader {
     private static final long EVERY_MS = 500;
     private static final int STANDARD_OUTPUT = 1;
-    /** POLLERR, POLLHUP and POLLNVAL. */
+    /** The poll(2) events that indicate a closed pipe: POLLERR, POLLHUP and POLLNVAL. */
     private static final int GONE = 0x8 | 0x10 | 0x20;
 
     private PipeReader() {}
 
-    /** Ends the process without a word when the reader has gone. */
-    static void endWithIt() {
+    /** Starts a thread that exits the process silently when standard output loses its reader. */
+    static void exitWhenClosed() {
         Thread.ofPlatform().daemon().name("reader").start(PipeReader::await);
     }
 
@@ -38,11 +38,11 @@ final class PipeReader {
         } catch (InterruptedException ending) {
             Thread.currentThread().interrupt();
         } catch (Throwable unsupported) {
-            // Then the next write tells it.
+            // Without poll(2), the next write detects the closed pipe.
         }
     }
 
-    /** Whether the reader has gone; false, too, where the system cannot be asked. */
+    /** Whether standard output has lost its reader. False if {@code poll(2)} is unavailable. */
     static boolean isGone() {
         try {
             return poll();
@@ -51,7 +51,10 @@ final class PipeReader {
         }
     }
 
-    /** Both calls pass a {@code struct pollfd { int fd; short events; short revents; }} that asks for no events. */
+    /**
+     * Polls standard output for a hang-up. The native and the JVM variant both pass a {@code struct pollfd { int fd;
+     * short events; short revents; }} that requests no events.
+     */
     private static boolean poll() throws Throwable {
         boolean isNative = System.getProperty("org.graalvm.nativeimage.imagecode") != null;
         return ((isNative ? NativePoll.revents() : foreignRevents()) & GONE) != 0;
@@ -71,7 +74,7 @@ final class PipeReader {
         }
     }
 
-    /** The call of a native executable. It has a class of its own, because a JVM lacks GraalVM's types. */
+    /** Calls {@code poll(2)} in a native executable. It is a separate class, because a JVM lacks GraalVM's types. */
     private static final class NativePoll {
         static int revents() {
             CIntPointer output = StackValue.get(2 * Integer.BYTES);

@@ -29,7 +29,7 @@ import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** One run of the command line: the options that every command has, and how a command reaches the cluster. */
+/** One invocation of the command line: its global options, and the clients through which it reaches the cluster. */
 public final class Session {
     private static final String DEFAULT_ENDPOINT = "http://127.0.0.1:8080";
     private static final String DEFAULT_COORDINATOR = "http://127.0.0.1:8180";
@@ -41,16 +41,16 @@ public final class Session {
     private final OutputFormat output;
     private final long timeoutMs;
     private final Optional<String> keyspace;
-    /** Read when it is needed: {@code ashlar context} fixes a file that names a wrong one. */
+    /** The selected context. It is loaded lazily, so that {@code ashlar context} can repair an invalid selection. */
     private Context context;
 
-    /** @param usesKeyspace see {@link Command#usesKeyspace} */
+    /** Reads the global options. For {@code usesKeyspace}, see {@link Command#usesKeyspace}. */
     Session(Terminal terminal, Given given, boolean usesKeyspace) {
         if (given.has("--keyspace") && !usesKeyspace) {
             throw new CliException(
                     ExitCode.USAGE, "this command is not about one keyspace: leave --keyspace out. Nothing was sent");
         }
-        // An empty option, as from a variable that is not set, is refused as a name and does not mean default.
+        // An empty --keyspace, as from an unset shell variable, is an invalid name and does not mean "default".
         this.keyspace = given.has("--keyspace")
                 ? Optional.of(given.text("--keyspace"))
                 : Optional.of(terminal.variable("ASHLAR_KEYSPACE", "")).filter(name -> usesKeyspace && !name.isEmpty());
@@ -61,8 +61,8 @@ public final class Session {
     }
 
     /**
-     * The saved cluster that is asked; none when an endpoint was named, which must not get the token of another
-     * cluster.
+     * Returns the selected context, or none if an endpoint was given explicitly: that endpoint must not receive another
+     * cluster's token.
      */
     private Context context() {
         if (context == null) {
@@ -117,17 +117,17 @@ public final class Session {
         return output;
     }
 
-    /** The options that every command has, as they were given. */
+    /** The parsed values of the global options. */
     public Given given() {
         return given;
     }
 
-    /** The keyspace that the option or the environment names. */
+    /** The keyspace from {@code --keyspace} or {@code ASHLAR_KEYSPACE}, if any. */
     public Optional<String> namedKeyspace() {
         return keyspace;
     }
 
-    /** The name of that keyspace, or {@code default}. */
+    /** The name of the selected keyspace, or {@code default} if none is selected. */
     public String keyspace() {
         return keyspace.orElse("default");
     }
@@ -151,7 +151,7 @@ public final class Session {
         }
     }
 
-    /** The file that has the token; empty when there is none, or the token itself takes precedence. */
+    /** Returns the path of the token file; empty if there is none, or if a directly given token takes precedence. */
     private String tokenFile() {
         if (given.has("--token")) {
             return "";
@@ -162,10 +162,7 @@ public final class Session {
                 : file;
     }
 
-    /**
-     * A program's client for the stores. It asks them in turn: for one call it is not worth asking for the leader
-     * first.
-     */
+    /** Creates a Java client for the stores. It skips leader discovery, which does not pay off for a single call. */
     public AshlarClient client() {
         return AshlarClient.builder()
                 .connection(connection(endpoints()))
@@ -174,7 +171,7 @@ public final class Session {
                 .build();
     }
 
-    /** The same for calls that must be over sooner, and are worth a second try while nobody is there. */
+    /** Creates a Java client with its own timeout, which keeps retrying while no store is reachable. */
     public AshlarClient client(long timeoutMs) {
         return AshlarClient.builder()
                 .connection(connection(endpoints(), timeoutMs))
@@ -182,22 +179,22 @@ public final class Session {
                 .build();
     }
 
-    /** The API of the stores as it is. */
+    /** Creates a low-level client for raw calls to the stores' HTTP API. */
     public ApiClient stores() {
         return ApiClient.brief(connection(endpoints()));
     }
 
-    /** The API of these servers of the cluster, for calls that must be over sooner. */
+    /** Creates a low-level client for specific servers, with the shorter of {@code timeoutMs} and {@code --timeout}. */
     public ApiClient servers(List<URI> servers, long timeoutMs) {
         return ApiClient.brief(connection(servers, Math.min(timeoutMs, timeoutMs())));
     }
 
-    /** The API of the stores for many calls at once: it keeps its connections. */
+    /** Creates a low-level client for many concurrent calls to the stores. It keeps its connections open. */
     public ApiClient busyStores() {
         return busyStores(timeoutMs);
     }
 
-    /** The same with another timeout. */
+    /** Like {@link #busyStores()}, with a different timeout for each call. */
     public ApiClient busyStores(long callTimeoutMs) {
         return ApiClient.impatient(connection(endpoints(), callTimeoutMs));
     }
@@ -207,19 +204,17 @@ public final class Session {
         return given.has("--timeout") ? timeoutMs : defaultMs;
     }
 
-    /** How long one call is tried, in milliseconds. */
+    /** How long one call is retried, in milliseconds. */
     public long timeoutMs() {
         return timeoutMs;
     }
 
-    /** A stream of events from the stores, which outlives the store that it is connected to. */
+    /** Opens an event stream from the stores, which reconnects to another store if its own fails. */
     public EventStream events(String path) {
         return new EventStream(connection(endpoints()), path);
     }
 
-    /**
-     * A client for the coordinators of the cluster that is asked; {@code named} is what the command line says, or null.
-     */
+    /** Creates a client for the selected cluster's coordinators. {@code named} is {@code --coordinator}, or null. */
     public ApiClient coordinators(String named) throws InterruptedException {
         if (named != null) {
             return coordinatorsAt(named);
@@ -241,8 +236,8 @@ public final class Session {
         if (isOfCoordinator(cluster)) {
             return asked;
         }
-        // The addresses that a cluster tells are often good inside of it alone. The token goes only to coordinators
-        // that the user or the cluster has named: never to the default address, which anybody may listen on.
+        // Advertised addresses often work only inside the cluster, so prefer ASHLAR_COORDINATOR if it is the same
+        // cluster. Never fall back to the default address: anybody could listen there and receive the token.
         if (!variable.isEmpty() && context().endpoint().isEmpty()) {
             ApiClient near = coordinatorsAt(variable);
             if (isOf(cluster, near)) {
@@ -252,7 +247,7 @@ public final class Session {
         return coordinatorsAt(addresses(cluster));
     }
 
-    /** Whether a coordinator gave this response, as through a forwarded port. */
+    /** Whether this cluster view came from a coordinator, as when the endpoint is a port forwarded to one. */
     private static boolean isOfCoordinator(ClusterView cluster) {
         return !cluster.source().isEmpty()
                 && cluster.coordinators().stream()

@@ -8,12 +8,11 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Standard output or standard error of this process: UTF-8 in every locale, written line by line.
+ * Standard output or standard error of this process, in UTF-8 regardless of the locale, flushed line by line.
  *
- * <p>A {@link PrintStream} keeps a failed write to itself, so that a full disk would look like success. Here the
- * command ends at once, with {@link ExitCode#REFUSED}. When the reader of a pipe has gone, as {@code head} does when it
- * has seen enough, the command goes on to its own exit code; one that only shows things ends by
- * {@link Terminal#endUnread}.
+ * <p>A {@link PrintStream} swallows write errors, so a full disk would look like success. This stream ends the command
+ * at once with {@link ExitCode#REFUSED}. The exception is a broken pipe, as after {@code head} has exited: the command
+ * then continues to its own exit code, unless it stops itself with {@link Terminal#endUnread}.
  */
 final class StandardStream extends OutputStream {
     private static final PrintStream OUT = text(new StandardStream(new FileOutputStream(FileDescriptor.out)));
@@ -28,7 +27,7 @@ final class StandardStream extends OutputStream {
         return OUT;
     }
 
-    /** Nobody could be told that standard error cannot be written. */
+    /** Returns standard error. Its write errors are ignored, since there is nowhere to report them. */
     static PrintStream err() {
         return text(new FileOutputStream(FileDescriptor.err));
     }
@@ -48,7 +47,7 @@ final class StandardStream extends OutputStream {
             to.write(bytes, offset, length);
         } catch (IOException failed) {
             String why = String.valueOf(failed.getMessage());
-            // The system says it in the language of the user.
+            // The error message may be localized, so also poll the pipe.
             if (why.contains("Broken pipe") || PipeReader.isGone()) {
                 throw failed;
             }

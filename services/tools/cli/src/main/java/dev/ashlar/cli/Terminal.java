@@ -8,18 +8,18 @@ import java.util.Map;
 import dev.ashlar.common.error.MessageStream;
 
 /**
- * Everything a command reads from and writes to besides the network, so that a test can be the terminal.
+ * The standard streams and the environment of a command, which tests can replace.
  *
  * @param err for messages; it escapes the control characters of each line
- * @param interactive whether a person sits at both ends: then a value ends with a line break on the screen, and
- *     standard input is not waited for
+ * @param interactive whether input and output are both a TTY. If so, printed values end with a newline, and commands do
+ *     not wait for standard input
  */
 public record Terminal(InputStream in, PrintStream out, PrintStream err, Map<String, String> env, boolean interactive) {
     public Terminal {
         err = new MessageStream(err);
     }
 
-    /** The terminal of this process. JDK 25 again answers null where there is none. */
+    /** Returns the terminal of this process. On JDK 25, {@code System.console()} is null without a TTY. */
     @SuppressWarnings("SystemConsoleNull")
     public static Terminal ofProcess() {
         Console console = System.console();
@@ -31,21 +31,21 @@ public record Terminal(InputStream in, PrintStream out, PrintStream err, Map<Str
                 console != null && console.isTerminal());
     }
 
-    /** For a command that waits for events: ends the process when nobody reads its output any more. */
+    /** Makes the process exit as soon as its output pipe is closed. For commands that wait for events. */
     public void endWithReader() {
         if (out == StandardStream.out()) {
-            PipeReader.endWithIt();
+            PipeReader.exitWhenClosed();
         }
     }
 
-    /** For a command that only shows things: ends it without a word when nobody reads its output any more. */
+    /** Ends the command silently if its output pipe has been closed. For commands that only print. */
     public void endUnread() {
         if (out.checkError()) {
             throw new CliException(ExitCode.OK, "");
         }
     }
 
-    /** A variable of the environment; an empty one counts as not set. */
+    /** Returns an environment variable, or {@code otherwise} if it is unset or blank. */
     public String variable(String name, String otherwise) {
         String value = env.get(name);
         return value == null || value.isBlank() ? otherwise : value.strip();

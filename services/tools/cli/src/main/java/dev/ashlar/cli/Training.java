@@ -11,11 +11,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * Runs frequent commands against a server in this process, so that the JVM can write down what they load and link
- * ({@code -XX:AOTCacheOutput}). {@code bin/ashlar} does that once for each build.
+ * Training run for the JVM's AOT cache ({@code -XX:AOTCacheOutput}): runs frequent commands against a stub server in
+ * this process. {@code bin/ashlar} runs it once for each build.
  */
 final class Training {
-    private static final byte[] ANSWER = answer(
+    private static final byte[] RESPONSE = response(
             "{\"key\":\"a\",\"revision\":1,\"shard\":0,\"deleted\":true,\"health\":\"ok\",\"problems\":[],\"cursor\":null,"
                     + "\"items\":[{\"key\":\"a\",\"value\":\"MQ==\",\"revision\":1,\"content_type\":\"text/plain\"}],"
                     + "\"shards\":[{\"shard\":0,\"replicas\":[{\"store\":\"s.1\",\"replica\":1}],\"leader_replica\":1}],"
@@ -46,16 +46,16 @@ final class Training {
     private static void serve(ServerSocket server) {
         while (true) {
             try (Socket socket = server.accept()) {
-                // A request of these commands arrives in one piece.
+                // These requests are small enough to arrive in one read.
                 int unused = socket.getInputStream().read(new byte[1 << 13]);
-                socket.getOutputStream().write(ANSWER);
+                socket.getOutputStream().write(RESPONSE);
             } catch (IOException ended) {
                 return;
             }
         }
     }
 
-    private static byte[] answer(String json) {
+    private static byte[] response(String json) {
         return ("HTTP/1.1 200 OK\r\nETag: \"1\"\r\nAshlar-Revision: 1\r\n"
                         + "Content-Type: application/json\r\nContent-Length: " + json.length()
                         + "\r\n\r\n" + json)

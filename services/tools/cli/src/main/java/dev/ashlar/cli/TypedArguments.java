@@ -10,21 +10,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The arguments of this process as they were typed. Java decodes them by the locale: where that is not UTF-8 (cron,
- * systemd, containers), every byte beyond ASCII becomes U+FFFD, and two keys become one. Linux keeps the bytes in
- * {@code /proc}.
+ * Recovers the original bytes of this process's arguments from {@code /proc}. Java decodes arguments by the locale.
+ * Where that is not UTF-8 (cron, systemd, containers), every non-ASCII byte becomes U+FFFD, so different keys would
+ * collide.
  */
 final class TypedArguments {
     private static final char REPLACED = '\ufffd';
 
     private TypedArguments() {}
 
-    /** The arguments as UTF-8; a {@link CliException} when one of them is something else. */
+    /** Returns the arguments decoded as UTF-8. Throws {@link CliException} if one is not valid UTF-8. */
     static String[] of(String[] decoded) {
         return of(decoded, Path.of("/proc/self/cmdline"));
     }
 
-    /** @param commandLine the bytes of the whole command line, each argument with a zero behind it */
+    /** Decodes the arguments again from {@code commandLine}, a file in which each ends with a NUL byte. */
     static String[] of(String[] decoded, Path commandLine) {
         if (List.of(decoded).stream().allMatch(argument -> argument.indexOf(REPLACED) < 0)) {
             return decoded;
@@ -52,7 +52,7 @@ final class TypedArguments {
                 }
             }
         } catch (IOException anotherSystem) {
-            // Without the bytes the argument is refused.
+            // Without /proc the original bytes are unknown, and the caller refuses the argument.
         }
         return arguments;
     }

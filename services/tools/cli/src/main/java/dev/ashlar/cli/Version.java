@@ -1,6 +1,6 @@
 package dev.ashlar.cli;
 
-/** The version from the jar's manifest, or that which a native executable was built as. */
+/** The version of the command line, from the native build or else from the jar's manifest. */
 final class Version {
     private Version() {}
 

@@ -1,9 +1,8 @@
 /**
- * The {@code ashlar} command. {@link dev.ashlar.cli.Main} parses and reports, {@code command} holds one class per word,
- * {@code client} speaks the HTTP API, {@code output} turns answers into tables, {@code dev} runs a whole cluster as
- * processes of this machine.
+ * The {@code ashlar} command. {@link dev.ashlar.cli.Main} parses the arguments and reports errors, {@code command} has
+ * one class per subcommand, {@code output} formats responses, and {@code dev} runs a whole cluster as local processes.
  *
- * <p>It knows the product by its documented HTTP API and the records of {@code dev.ashlar.common} alone, and never
- * touches a data directory except that of {@code ashlar dev}.
+ * <p>The command uses only the documented HTTP API and the records of {@code dev.ashlar.common}. It never touches a
+ * data directory except that of {@code ashlar dev}.
  */
 package dev.ashlar.cli;

@@ -9,13 +9,13 @@ import java.util.stream.IntStream;
 /**
  * The processes of a cluster and the settings that each of them needs.
  *
- * @param shards of a new cluster
- * @param data has a directory for each process, by its name
+ * @param shards the number of shards of a new cluster
+ * @param data the parent of the processes' data directories, which are named after them
  */
 public record ClusterPlan(int stores, int coordinators, int shards, Path data, PortsOf ports) {
     private static final int REPLICAS_MAX = 3;
 
-    /** The ports of a process. */
+    /** Assigns the ports of each process. */
     @FunctionalInterface
     public interface PortsOf {
         Ports of(Service service, int ordinal);
@@ -38,7 +38,7 @@ public record ClusterPlan(int stores, int coordinators, int shards, Path data, P
                 .toList();
     }
 
-    /** The environment of a process; whoever starts it may change it. */
+    /** Returns the environment variables of a process, in a map that the caller may modify. */
     public Map<String, String> environment(Service service, int ordinal) {
         String name = service.name(ordinal);
         Ports own = ports.of(service, ordinal);
@@ -53,9 +53,10 @@ public record ClusterPlan(int stores, int coordinators, int shards, Path data, P
         environment.put("QUARKUS_HTTP_PORT", Integer.toString(own.http()));
         environment.put("QUARKUS_MANAGEMENT_HOST", "127.0.0.1");
         environment.put("QUARKUS_MANAGEMENT_PORT", Integer.toString(own.management()));
-        // As in the images: each thread that scans would keep the memory of a whole cache.
+        // Limit malloc arenas, as the container images do. Otherwise each scanning thread would retain a whole cache's
+        // worth of memory.
         environment.put("MALLOC_ARENA_MAX", "2");
-        // People read these logs.
+        // Plain-text logs, since people read them directly.
         environment.put("QUARKUS_LOG_CONSOLE_JSON_ENABLED", "false");
         environment.put("QUARKUS_CONSOLE_COLOR", "false");
         if (service == Service.COORDINATOR) {

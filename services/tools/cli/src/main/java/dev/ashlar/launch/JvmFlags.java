@@ -4,16 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The options of the JVMs that run stores and coordinators.
+ * The options of the JVMs that run stores and coordinators, chosen so that six processes fit a laptop.
  *
- * <p>They make six processes fit a laptop: small heaps, and the serial collector, which has no threads that wake up
- * while nothing happens. Classes take 40 MiB, which would cost two full collections while a process starts.
- * Coordinators do little, again and again: the first compiler is enough for them, and compiling twice is most of what
- * they would do in their first minutes. What a store holds is in use for two collections of its young generation:
- * unless the survivors may fill their space, half of it is copied to the old generation to die there.
+ * <ul>
+ *   <li>Heaps are small, and the serial collector has no threads that wake up while idle.
+ *   <li>Classes take 40 MiB, so a larger initial metaspace saves two full collections at startup.
+ *   <li>Coordinators use only the C1 compiler: their work is light, and recompiling would dominate their first minutes.
+ *   <li>A store's objects live for two young collections. Unless they may fill the survivor space, half of them are
+ *       promoted to the old generation just before they die.
+ * </ul>
  */
 public final class JvmFlags {
-    /** What every JVM of ours needs, whatever it is for. */
+    /** The options that every Ashlar JVM needs. */
     public static final List<String> NEEDED = List.of(
             "-XX:+UseSerialGC",
             "-XX:+ExitOnOutOfMemoryError",
@@ -25,12 +27,12 @@ public final class JvmFlags {
 
     private JvmFlags() {}
 
-    /** The limit of the heap, which native executables know too. */
+    /** Returns a service's {@code -Xmx} option, which native executables accept too. */
     public static String heap(Service service) {
         return service == Service.STORE ? "-Xmx256m" : "-Xmx128m";
     }
 
-    /** All options of a service, without its heap. */
+    /** Returns all JVM options of a service except the heap limit. */
     public static List<String> of(Service service) {
         List<String> flags = new ArrayList<>(NEEDED);
         flags.add(METASPACE);

@@ -13,8 +13,8 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One process over all its starts. Its output is appended to one log. One thread starts and ends it; any may ask how it
- * is.
+ * A restartable child process whose output is appended to one log. One thread starts and stops it; any thread may query
+ * its state.
  */
 public class LocalProcess implements AutoCloseable {
     /** What {@link #stop} and {@link #awaitExit} return for a process that had to be killed. */
@@ -28,7 +28,7 @@ public class LocalProcess implements AutoCloseable {
     private volatile List<String> command;
     private volatile Process process;
 
-    /** One that does not run yet. {@code environment} is added to that of this program. */
+    /** Creates the process without starting it. {@code environment} is added to this program's environment. */
     public LocalProcess(String name, List<String> command, Map<String, String> environment, Path log) {
         this.name = name;
         this.command = List.copyOf(command);
@@ -36,13 +36,13 @@ public class LocalProcess implements AutoCloseable {
         this.log = log;
     }
 
-    /** Starts it, for the first time or again. */
+    /** Starts or restarts the process. */
     public void start() {
         if (isAlive()) {
             throw new IllegalStateException(name + " runs already");
         }
         ProcessBuilder builder = new ProcessBuilder(command);
-        // What the user of this program shows to a cluster is none of the servers' settings.
+        // The user's token and endpoint are client settings, which the servers must not inherit.
         builder.environment().keySet().removeIf(key -> key.equals("ASHLAR_TOKEN") || key.equals("ASHLAR_ENDPOINT"));
         builder.environment().putAll(environment);
         builder.redirectErrorStream(true);
@@ -56,12 +56,12 @@ public class LocalProcess implements AutoCloseable {
         }
     }
 
-    /** Sets the command line of its next starts. */
+    /** Sets the command line for future starts. */
     protected final void command(List<String> next) {
         command = List.copyOf(next);
     }
 
-    /** The name given at the start, such as {@code store-0}. */
+    /** The name of the process, such as {@code store-0}. */
     public final String name() {
         return name;
     }
@@ -74,12 +74,12 @@ public class LocalProcess implements AutoCloseable {
         return environment;
     }
 
-    /** The log of all its starts. */
+    /** The log file, which is shared across restarts. */
     public final Path log() {
         return log;
     }
 
-    /** The present or last process; null before the first start. */
+    /** The current or most recent OS process; null before the first start. */
     public final Process process() {
         return process;
     }
@@ -92,12 +92,12 @@ public class LocalProcess implements AutoCloseable {
         return process != null && process.isAlive();
     }
 
-    /** The exit value once it has ended; empty while it runs. */
+    /** The exit value of the process; empty before its start and while it runs. */
     public final OptionalInt exitValue() {
         return process == null || process.isAlive() ? OptionalInt.empty() : OptionalInt.of(process.exitValue());
     }
 
-    /** SIGKILL; returns when the process is gone and its ports are free. */
+    /** Sends SIGKILL, and waits until the process has exited and released its ports. */
     public final void kill() {
         if (process != null) {
             process.destroyForcibly();
@@ -105,18 +105,18 @@ public class LocalProcess implements AutoCloseable {
         }
     }
 
-    /** SIGTERM; returns at once. */
+    /** Sends SIGTERM without waiting. */
     public final void askToStop() {
         process.destroy();
     }
 
-    /** SIGTERM; returns its exit value, or {@link #KILLED}. */
+    /** Sends SIGTERM and waits. Returns the exit value, or {@link #KILLED} after the timeout. */
     public final int stop(int secondsMax) {
         askToStop();
         return awaitExit(secondsMax);
     }
 
-    /** Waits until it ends by itself; returns its exit value, or {@link #KILLED}. */
+    /** Waits for the process to exit, and returns its exit value. On timeout, kills it and returns {@link #KILLED}. */
     public final int awaitExit(int secondsMax) {
         try {
             if (process.waitFor(secondsMax, TimeUnit.SECONDS)) {
@@ -129,7 +129,7 @@ public class LocalProcess implements AutoCloseable {
         return KILLED;
     }
 
-    /** The last lines of its log, for a message. */
+    /** Returns the end of the process's log, for an error message. */
     public final String logTail() {
         try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
             byte[] tail = new byte[(int) Math.min(TAIL_BYTES_MAX, file.length())];

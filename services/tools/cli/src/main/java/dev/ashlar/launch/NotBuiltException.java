@@ -1,6 +1,6 @@
 package dev.ashlar.launch;
 
-/** A program is missing; the message says which, and what builds it. */
+/** Thrown when a jar or executable is missing. The message names it, and the command that builds it. */
 public final class NotBuiltException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

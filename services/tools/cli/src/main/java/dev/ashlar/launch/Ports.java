@@ -13,7 +13,7 @@ public record Ports(int http, int management, int peer) {
         return "http://127.0.0.1:" + http;
     }
 
-    /** The address that says whether the process is ready. */
+    /** The URL of the readiness check. */
     public String readyUrl() {
         return "http://127.0.0.1:" + management + "/q/health/ready";
     }

@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What starts a store or a coordinator: the jars or native executables that a build has left in a checkout, or the
- * native executables of an unpacked release. What is asked for and not there is an error, never the other kind instead.
+ * Locates the programs of stores and coordinators: the jars or native executables built in a checkout, or the native
+ * executables of an unpacked release. A missing jar never falls back to an executable, or vice versa.
  *
- * @param home the root of the checkout, or the folder of the release, which has the command line and {@code lib}
+ * @param home the root of the checkout, or the release's folder with the {@code ashlar} command and {@code lib}
  */
 public record Programs(Path home) {
-    /** RocksDB's library, by the name that its Java part looks for on this machine. */
+    /** File name of RocksDB's JNI library on this architecture. */
     static final String ROCKSDB = System.getProperty("os.arch", "").equals("aarch64")
             ? "librocksdbjni-linux-aarch64.so"
             : "librocksdbjni-linux64.so";
@@ -22,16 +22,16 @@ public record Programs(Path home) {
     private static final String LIB = "lib";
 
     /**
-     * The programs in the folder that the property {@code ashlar.home} or the variable {@code ASHLAR_HOME} names.
-     * Without one: the release that the running program lies in, else the checkout that the working directory is in.
-     * Throws {@link NotBuiltException}.
+     * Locates the programs in the folder that the property {@code ashlar.home} or the variable {@code ASHLAR_HOME}
+     * names. Otherwise uses the release that contains the running executable, or else the checkout that contains the
+     * working directory. Throws {@link NotBuiltException} if there is none.
      */
     public static Programs find() {
         String given = System.getProperty("ashlar.home", System.getenv().getOrDefault("ASHLAR_HOME", ""));
         if (!given.isEmpty()) {
             return new Programs(Path.of(given).toAbsolutePath());
         }
-        // The system has resolved links: a link to the ashlar of a release finds the release. On a JVM this is `java`.
+        // The OS resolves symbolic links, so a link to a release's ashlar finds the release. On a JVM this is `java`.
         Path running = Path.of(ProcessHandle.current().info().command().orElse("ashlar"));
         return find(running.toAbsolutePath(), Path.of("").toAbsolutePath());
     }
@@ -57,7 +57,7 @@ public record Programs(Path home) {
         return Files.isRegularFile(home.resolve(LIB).resolve(released(Service.STORE)));
     }
 
-    /** The command line that belongs to these programs, as a user types it. */
+    /** The path by which a user runs the {@code ashlar} command of this checkout or release. */
     public String commandLine() {
         return isRelease() ? home.resolve("ashlar").toString() : "bin/ashlar";
     }
@@ -89,15 +89,15 @@ public record Programs(Path home) {
                 }
             }
         } catch (IOException noFolder) {
-            // Reported below: what does not exist is not built.
+            // A missing folder means "not built", which is reported below.
         }
         throw new NotBuiltException("there is no native executable " + folder + "/" + name + " with " + ROCKSDB
                 + " beside it. " + (release ? "Unpack the release again." : "Run `make native-build` first."));
     }
 
     /**
-     * The command line of a JVM with a service; {@code more} options come last and win. The JVM uses the {@link StartCache} of
-     * this build, if there is one.
+     * Returns the command line that runs a service on a JVM. The options in {@code more} override the defaults. The JVM
+     * uses the {@link StartCache} of this build, if there is one.
      */
     public List<String> jvm(Path java, Service service, List<String> more) {
         List<String> command = javaWithOptions(java, service, more);
@@ -105,7 +105,7 @@ public record Programs(Path home) {
         return List.copyOf(command);
     }
 
-    /** The start of that command line, without the program. The list is mutable. */
+    /** Returns {@code java} and the JVM options of a service, without its jar, as a mutable list. */
     public static List<String> javaWithOptions(Path java, Service service, List<String> more) {
         List<String> command = new ArrayList<>(List.of(java.toString(), JvmFlags.heap(service)));
         command.addAll(JvmFlags.of(service));
@@ -113,12 +113,15 @@ public record Programs(Path home) {
         return command;
     }
 
-    /** The command line of the native executable of a service, with the heap of the JVM. */
+    /** Returns the command line of a service's native executable, with the same heap limit as on a JVM. */
     public List<String> nativeCommand(Service service) {
         return nativeCommand(service, List.of());
     }
 
-    /** The same with the heap of the last {@code -Xmx} among JVM options. An executable would refuse most other options. */
+    /**
+     * Returns the command line of a service's native executable, with the last {@code -Xmx} in {@code options}. The
+     * other JVM options are dropped, since an executable would refuse most of them.
+     */
     public List<String> nativeCommand(Service service, List<String> options) {
         String heap = options.reversed().stream()
                 .filter(option -> option.startsWith("-Xmx"))
@@ -127,12 +130,12 @@ public record Programs(Path home) {
         return List.of(executable(service).toString(), heap);
     }
 
-    /** The options in a text, separated by blanks. */
+    /** Splits a string of options at whitespace. */
     public static List<String> options(String text) {
         return text.isBlank() ? List.of() : List.of(text.strip().split("\\s+", -1));
     }
 
-    /** The name of a service's executable in a release; {@code bin/dist} gives it. */
+    /** The name of a service's executable in a release, as {@code bin/dist} packages it. */
     private static String released(Service service) {
         return "ashlar-" + service.word();
     }

@@ -1,6 +1,6 @@
 package dev.ashlar.launch;
 
-/** The two services. */
+/** The two kinds of server process in a cluster. */
 public enum Service {
     COORDINATOR("coordinator"),
     STORE("store");
@@ -11,7 +11,7 @@ public enum Service {
         this.word = word;
     }
 
-    /** The word in names, paths and messages. */
+    /** The service's lower-case name, as used in process names, paths and messages. */
     public String word() {
         return word;
     }

@@ -23,12 +23,14 @@ record StartCache(Service service, Path jar) {
         return jar.getParent().resolveSibling("start.aot");
     }
 
-    /** Whether the cache exists and is of this build. */
+    /** Whether the cache exists and is newer than the jar. */
     boolean isFresh() {
         return file().toFile().lastModified() > jar.toFile().lastModified();
     }
 
-    /** The arguments of {@code java} that start the service: with the cache if it is fresh, else as the images do. */
+    /**
+     * The {@code java} arguments that start the service: with the cache if it is fresh, otherwise with {@code -jar}.
+     */
     List<String> arguments() {
         return isFresh() ? withClassPath("-XX:AOTCache=" + file()) : List.of("-jar", jar.toString());
     }
@@ -52,7 +54,7 @@ record StartCache(Service service, Path jar) {
         };
     }
 
-    /** Generated and changed classes come before the classes that they replace. */
+    /** Builds the class path. Quarkus's generated and transformed classes come before the classes that they replace. */
     private String classPath() {
         return Stream.of("quarkus", "app", "lib/boot", "lib/main")
                 .flatMap(directory -> jars(jar.resolveSibling(directory)).stream())

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 public final class StartCacheRecorder {
     private static final int SECONDS_MAX = 180;
-    private static final int LOOK_EVERY_MS = 100;
+    private static final int POLL_INTERVAL_MS = 100;
     private static final int PORTS_EACH = 3;
 
     private final List<StartCache> caches;
@@ -109,7 +109,7 @@ public final class StartCacheRecorder {
             if (System.nanoTime() - endNanos > 0) {
                 throw new IOException(request + " did not succeed within " + SECONDS_MAX + " s");
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MS);
+            TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
         }
     }
 
@@ -121,7 +121,7 @@ public final class StartCacheRecorder {
         }
     }
 
-    /** Ports for each service that are free now. */
+    /** Finds currently free ports for each service. */
     private static Map<Service, Ports> freePorts() throws IOException {
         List<ServerSocket> held = new ArrayList<>();
         try {

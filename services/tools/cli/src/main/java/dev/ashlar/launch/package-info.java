@@ -1,9 +1,9 @@
 /**
- * Stores and coordinators as processes of one machine: {@link dev.ashlar.launch.Programs} says what to start,
- * {@link dev.ashlar.launch.ClusterPlan} with which settings, and {@link dev.ashlar.launch.LocalProcess} is one of them
- * over all its starts.
+ * Runs stores and coordinators as local processes. {@link dev.ashlar.launch.Programs} locates the executables,
+ * {@link dev.ashlar.launch.ClusterPlan} provides their settings, and {@link dev.ashlar.launch.LocalProcess} runs one of
+ * them.
  *
- * <p>Used by {@code ashlar dev}, the acceptance tests and the figures. When a process starts, ends or starts again is
- * for them to decide. Everything listens on 127.0.0.1.
+ * <p>Used by {@code ashlar dev}, the acceptance tests and the benchmarks, which decide when a process starts, stops or
+ * restarts. Everything listens on 127.0.0.1.
  */
 package dev.ashlar.launch;

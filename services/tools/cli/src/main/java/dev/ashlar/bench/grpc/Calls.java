@@ -6,43 +6,44 @@ import dev.ashlar.bench.load.Client;
 import dev.ashlar.bench.load.Outcome;
 import dev.ashlar.bench.load.Payload;
 
-/** What one workload says to etcd, by gRPC messages made before the run. Immutable, shared by all connections. */
+/**
+ * Encodes the gRPC calls of one workload for etcd, mostly from bytes prepared before the run. Immutable, and shared by
+ * all connections.
+ */
 interface Calls {
-    /** What stands before each message: a byte for compression, which is off, and four for the length. */
+    /** Size of gRPC's message prefix: one byte for the compression flag, which is off, and four for the length. */
     int PREFIX_BYTES = 5;
 
-    /** A message must fit the window that a stream starts with, so that it never has to be cut. */
+    /** Maximum message size. A message must fit a stream's initial flow-control window, since it is never split. */
     int MESSAGE_BYTES_MAX = 16_000;
 
-    /** How many calls one operation takes. */
+    /** Number of gRPC calls per operation. */
     default int steps() {
         return 1;
     }
 
-    /** The number of the method that is called, below {@link RequestHeaders#METHODS_MAX}; each has one path. */
+    /** Index of the gRPC method for the client's current call, below {@link RequestHeaders#METHODS_MAX}. */
     int method(Client client);
 
     String path(Client client);
 
-    /** The size of the DATA frame: gRPC's five bytes and the message. */
+    /** Payload size of the call's DATA frame: the five-byte gRPC prefix plus the message. */
     int messageBytes(Client client);
 
     /** Writes the content of the DATA frame. */
     void encode(Client client, ByteBuffer out);
 
-    /**
-     * Whether the answer, {@code bytes[from..to)}, says that it was done. Asked only when all of it came in one frame.
-     */
+    /** Whether the response in {@code bytes[from..to)} reports success. Only its first DATA frame is passed. */
     default boolean done(Client client, byte[] bytes, int from, int to) {
         return true;
     }
 
-    /** What an answer of so many bytes means, as {@link Outcome}. */
-    default int outcome(Client client, int answerBytes) {
+    /** Returns the {@link Outcome} of a call, judged by the size of its response. */
+    default int outcome(Client client, int responseBytes) {
         return Outcome.OK;
     }
 
-    /** Refuses what would have to be cut. */
+    /** Throws if a message is too large to be sent in one frame. */
     static void checkSize(int messageBytes) {
         if (messageBytes > MESSAGE_BYTES_MAX) {
             throw new IllegalArgumentException("the gRPC client sends messages of at most " + MESSAGE_BYTES_MAX
@@ -50,7 +51,7 @@ interface Calls {
         }
     }
 
-    /** The calls of a workload. */
+    /** Returns the encoder of gRPC calls for a workload. */
     static Calls of(Payload payload, dev.ashlar.bench.load.Workload workload) {
         return switch (workload) {
             case PUT, GET, MIXED, LOAD -> new KvCalls(payload);

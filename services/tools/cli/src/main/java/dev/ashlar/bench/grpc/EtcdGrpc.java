@@ -12,18 +12,17 @@ import dev.ashlar.bench.load.Payload;
 import dev.ashlar.bench.load.Target;
 
 /**
- * etcd by gRPC: calls go to the given members in turn, as etcd's clients send them, with one connection for every 16
- * clients and at least one per member.
+ * Benchmark target for etcd's gRPC API. Calls go to the members round-robin, as etcd's clients send them, with one
+ * connection for every 16 clients and at least one per member.
  */
 public final class EtcdGrpc implements Target {
-    /** Clients that share a connection. */
     public static final int CLIENTS_PER_CONNECTION = 16;
 
     private final String name;
     private final List<InetSocketAddress> members;
     private Calls calls;
 
-    /** The client addresses of the members that shall be asked: all, or the leader alone. */
+    /** Creates a target for the given client addresses: those of all etcd members, or only the leader's. */
     public EtcdGrpc(String name, List<InetSocketAddress> members) {
         this.name = name;
         this.members = List.copyOf(members);

@@ -3,7 +3,7 @@ package dev.ashlar.bench.grpc;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** HTTP/2 frames (RFC 9113, section 4): their numbers, and writing them. */
+/** Constants and encoders for HTTP/2 frames (RFC 9113, section 4). */
 final class Frames {
     static final int HEADER_BYTES = 9;
     static final int DATA = 0;
@@ -21,23 +21,23 @@ final class Frames {
     static final int SETTING_ENABLE_PUSH = 2;
     static final int SETTING_INITIAL_WINDOW_SIZE = 4;
 
-    /** What both windows, of the connection and of each stream, start with. */
+    /** HTTP/2's initial flow-control window, for the connection and for each stream. */
     static final int DEFAULT_WINDOW_BYTES = 65_535;
 
-    /** The receive window that we grant a connection, in bytes; renewed when half is used. */
+    /** The client's receive window for a connection, in bytes. It is replenished when half is used. */
     static final int RECEIVE_WINDOW_BYTES = 1 << 30;
 
     /** The receive window that each stream starts with, in bytes. */
     static final int STREAM_WINDOW_BYTES = 16 << 20;
 
-    /** Bytes of {@link #open}. */
+    /** Number of bytes that {@link #open} writes. */
     static final int OPEN_BYTES = 64;
 
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
     private Frames() {}
 
-    /** The client's preface: no header table for answers, no push, wide windows. */
+    /** Writes the client's connection preface: no HPACK dynamic table, no server push, large flow-control windows. */
     static void open(ByteBuffer out) {
         out.put(PREFACE);
         header(out, 18, SETTINGS, 0, 0);
@@ -47,7 +47,7 @@ final class Frames {
         windowUpdate(out, 0, RECEIVE_WINDOW_BYTES - DEFAULT_WINDOW_BYTES);
     }
 
-    /** {@code stream} 0 is the connection. */
+    /** Writes a WINDOW_UPDATE frame. Stream 0 means the whole connection. */
     static void windowUpdate(ByteBuffer out, int stream, int bytes) {
         header(out, 4, WINDOW_UPDATE, 0, stream);
         out.putInt(bytes);

@@ -10,14 +10,14 @@ import dev.ashlar.bench.load.Loop;
 import dev.ashlar.bench.load.Outcome;
 
 /**
- * One HTTP/2 connection with many unary calls in flight.
+ * One HTTP/2 connection with many unary gRPC calls in flight.
  *
  * <ol>
- *   <li>A call is a HEADERS and a DATA frame that ends the stream; all calls of one turn of the loop leave in one
- *       write.
- *   <li>A call waits when the server's connection window has no room for it, and goes when the window is renewed.
- *   <li>An answer is whole with its trailers (HEADERS that end the stream): the status is {@code grpc-status}, a read
- *       must have brought at least the bytes of a value.
+ *   <li>A call is a HEADERS frame and a DATA frame that ends the stream. All calls of one event loop iteration are sent
+ *       in one write.
+ *   <li>A call that exceeds the connection's flow-control window waits for a WINDOW_UPDATE.
+ *   <li>A response is complete with its trailers, which carry {@code grpc-status}. The response to a read must also be
+ *       at least as large as a value.
  * </ol>
  */
 final class GrpcLink extends Http2Link {
@@ -25,7 +25,7 @@ final class GrpcLink extends Http2Link {
 
     private final Calls calls;
     private final Client[] waiting = new Client[STREAMS];
-    private final int[] answerBytes = new int[STREAMS];
+    private final int[] responseBytes = new int[STREAMS];
     private final boolean[] done = new boolean[STREAMS];
     private final ArrayDeque<Client> blocked = new ArrayDeque<>();
     private int nextStream = 1;
@@ -53,7 +53,7 @@ final class GrpcLink extends Http2Link {
         int stream = nextStream;
         nextStream += 2;
         waiting[slot(stream)] = client;
-        answerBytes[slot(stream)] = 0;
+        responseBytes[slot(stream)] = 0;
         done[slot(stream)] = false;
         int data = calls.messageBytes(client);
         openStream(stream, calls.method(client), calls.path(client));
@@ -76,12 +76,12 @@ final class GrpcLink extends Http2Link {
     @Override
     protected void data(int stream, byte[] bytes, int from, int to) {
         int slot = slot(stream);
-        if (answerBytes[slot] == 0) {
+        if (responseBytes[slot] == 0) {
             int message = from + Calls.PREFIX_BYTES;
             Client client = waiting[slot];
             done[slot] = client == null || calls.done(client, bytes, message, to);
         }
-        answerBytes[slot] += to - from;
+        responseBytes[slot] += to - from;
     }
 
     @Override
@@ -95,7 +95,7 @@ final class GrpcLink extends Http2Link {
     }
 
     private int outcome(int slot, Client client) {
-        return done[slot] ? calls.outcome(client, answerBytes[slot]) : Outcome.WRONG_ANSWER;
+        return done[slot] ? calls.outcome(client, responseBytes[slot]) : Outcome.WRONG_ANSWER;
     }
 
     private void sendBlocked() {

@@ -6,11 +6,11 @@ import java.nio.charset.StandardCharsets;
  * Finds {@code grpc-status} in a header block (HPACK, RFC 7541) that was encoded without a dynamic table.
  *
  * <p>grpc-go writes it as a literal with a literal name, Huffman-coded since that is shorter; its value of one or two
- * digits is never shorter in Huffman code and stands as it is. So two byte patterns cover all that can come, and no
+ * digits is never shorter in Huffman code and is sent uncompressed. So two byte patterns cover every case, and no
  * decoder is needed.
  */
 final class GrpcStatus {
-    /** The block holds no status that can be read. */
+    /** gRPC's status UNKNOWN, returned when a header block has no readable status. */
     static final int UNKNOWN = 2;
 
     private static final byte[] HUFFMAN_NAME = {
@@ -20,7 +20,7 @@ final class GrpcStatus {
 
     private GrpcStatus() {}
 
-    /** The status code in {@code bytes[from..to)}, or {@link #UNKNOWN}. */
+    /** Returns the gRPC status code in the header block {@code bytes[from..to)}, or {@link #UNKNOWN}. */
     static int of(byte[] bytes, int from, int to) {
         int value = after(HUFFMAN_NAME, bytes, from, to);
         if (value < 0) {

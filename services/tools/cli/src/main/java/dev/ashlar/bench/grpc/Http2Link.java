@@ -9,7 +9,10 @@ import dev.ashlar.bench.load.Link;
 import dev.ashlar.bench.load.Loop;
 import dev.ashlar.bench.load.Outcome;
 
-/** One HTTP/2 connection: frames in whole, answers to SETTINGS and PING, the window that we grant. */
+/**
+ * The client side of an HTTP/2 connection. Reassembles frames, acknowledges SETTINGS and PING, and replenishes the
+ * receive window.
+ */
 abstract class Http2Link extends Link {
     private final RequestHeaders headers;
     private byte[] rest = new byte[32 << 10];
@@ -24,13 +27,13 @@ abstract class Http2Link extends Link {
         flushLater();
     }
 
-    /** Bytes of a stream: {@code bytes[from..to)}, valid during this call only. */
+    /** Receives the payload of a DATA frame, {@code bytes[from..to)}, which is valid only during this call. */
     protected abstract void data(int stream, byte[] bytes, int from, int to);
 
-    /** The server has ended a stream with a gRPC status. */
+    /** Called when the server has ended a stream with a gRPC status. */
     protected abstract void ended(int stream, int status);
 
-    /** The server takes so many more bytes on this connection. */
+    /** Called when the server has enlarged the connection's flow-control window by {@code bytes}. */
     protected abstract void windowGrew(long bytes);
 
     /** Encodes the HEADERS of a call. */

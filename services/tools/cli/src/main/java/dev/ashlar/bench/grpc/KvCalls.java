@@ -6,7 +6,7 @@ import dev.ashlar.bench.load.Client;
 import dev.ashlar.bench.load.Outcome;
 import dev.ashlar.bench.load.Payload;
 
-/** etcd's KV.Put and KV.Range. */
+/** Encodes etcd's gRPC calls {@code KV.Put} and {@code KV.Range}. */
 final class KvCalls implements Calls {
     private final byte[][] keys;
     private final byte[][] values;
@@ -49,7 +49,7 @@ final class KvCalls implements Calls {
     }
 
     @Override
-    public int outcome(Client client, int answerBytes) {
-        return client.read && answerBytes < valueBytes ? Outcome.WRONG_ANSWER : Outcome.OK;
+    public int outcome(Client client, int responseBytes) {
+        return client.read && responseBytes < valueBytes ? Outcome.WRONG_ANSWER : Outcome.OK;
     }
 }

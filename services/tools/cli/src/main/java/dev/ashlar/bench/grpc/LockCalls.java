@@ -9,19 +9,19 @@ import dev.ashlar.bench.load.Payload;
 import dev.ashlar.common.protobuf.ProtoWriter;
 
 /**
- * etcd's recipe for a lock that nobody else wants, call by call as {@code clientv3/concurrency} makes them.
+ * Acquires and releases an uncontended etcd lock, with the same calls as {@code clientv3/concurrency}.
  *
  * <ol>
- *   <li>{@code NewSession}: Lease.LeaseGrant. (Its number is chosen here instead of by the server, so that messages
- *       have one size; the stream that keeps a session alive is left out.)
- *   <li>{@code Mutex.Lock}: KV.Txn, if the key {@code name/lease} was never created, then put it with the lease and get
- *       the oldest key below {@code name/}.
+ *   <li>{@code NewSession}: Lease.LeaseGrant. The client chooses the lease id, so that all messages have the same size.
+ *       The keep-alive stream is omitted.
+ *   <li>{@code Mutex.Lock}: KV.Txn, which puts the key {@code name/lease} with the lease unless it exists, and gets the
+ *       oldest key below {@code name/}.
  *   <li>{@code Mutex.Unlock}: KV.DeleteRange of the key.
  *   <li>{@code Session.Close}: Lease.LeaseRevoke.
  * </ol>
  */
 final class LockCalls implements Calls {
-    /** How long a lease lasts when nobody keeps it alive, in seconds: the default of a session. */
+    /** TTL of a lock's lease, in seconds: the default of an etcd session. */
     static final int TTL_SECONDS = 60;
 
     private static final int GRANT = 0;
@@ -34,8 +34,8 @@ final class LockCalls implements Calls {
         "/etcdserverpb.KV/DeleteRange",
         "/etcdserverpb.Lease/LeaseRevoke"
     };
-    /** All leases have this bit, so that all have 9 bytes as a number and 16 digits in a key. */
-    private static final long ALL = 1L << 62;
+    /** Bit that is set in every lease id, so that each id takes 9 bytes as a varint and 16 hex digits in a key. */
+    private static final long LEASE_ID_BIT = 1L << 62;
 
     private static final int CLIENT_BITS = 14;
     private static final int NANOS_BITS = 47;
@@ -46,12 +46,12 @@ final class LockCalls implements Calls {
     LockCalls(Payload payload) {
         this.payload = payload;
         for (int call = 0; call < PATHS.length; call++) {
-            messageBytes[call] = PREFIX_BYTES + message(call, payload.key(0), ALL).length;
+            messageBytes[call] = PREFIX_BYTES + message(call, payload.key(0), LEASE_ID_BIT).length;
         }
     }
 
     private static long lease(Client client) {
-        return ALL | (client.startNanos & (1L << NANOS_BITS) - 1) << CLIENT_BITS | client.id;
+        return LEASE_ID_BIT | (client.startNanos & (1L << NANOS_BITS) - 1) << CLIENT_BITS | client.id;
     }
 
     @Override
@@ -101,7 +101,7 @@ final class LockCalls implements Calls {
         };
     }
 
-    /** {@code WithFirstCreate}: a range over the prefix, ascending by create revision, of which one is wanted. */
+    /** Encodes etcd's {@code WithFirstCreate}: a range over the prefix, ascending by create revision, with limit 1. */
     private static byte[] oldest(byte[] prefix) {
         byte[] end = Arrays.copyOf(prefix, prefix.length);
         end[end.length - 1]++;

@@ -16,19 +16,19 @@ final class Protobuf {
         return ProtoWriter.field(KEY, key);
     }
 
-    /** The part of {@code PutRequest} that names the key; a {@link #value} follows it. */
+    /** Encodes the key field of a {@code PutRequest}. The caller appends a {@link #value}. */
     static byte[] putKey(byte[] key) {
         return ProtoWriter.field(KEY, key);
     }
 
-    /** The part of {@code PutRequest} that holds the value. */
+    /** Encodes the value field of a {@code PutRequest}. */
     static byte[] value(byte[] value) {
         return ProtoWriter.field(VALUE, value);
     }
 
     /**
-     * Whether the message {@code bytes[from..to)} holds {@code field} as a number that is not 0. False for what cannot
-     * be read.
+     * Whether the protobuf message {@code bytes[from..to)} has a non-zero varint in {@code field}. False if the message
+     * cannot be parsed.
      */
     static boolean isSet(int field, byte[] bytes, int from, int to) {
         int at = from;

@@ -5,15 +5,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The header block of unary calls on one connection. The first call of each method puts its headers into the server's
- * HPACK table, every later one is six bytes of references: what a common gRPC client sends, so the server has no more
- * to do.
+ * HPACK encoder for the request headers of one connection. The first call of each method adds its headers to the
+ * server's dynamic table, and later calls send six bytes of indexes. Common gRPC clients do the same, so the server's
+ * work is realistic.
  */
 final class RequestHeaders {
-    /** Most bytes of one block. */
+    /** Maximum size of an encoded header block. */
     static final int BYTES_MAX = 256;
 
-    /** Most different methods on one connection. */
+    /** Maximum number of distinct gRPC methods on one connection. */
     static final int METHODS_MAX = 4;
 
     private static final int METHOD_POST = 3;
@@ -33,7 +33,7 @@ final class RequestHeaders {
         Arrays.fill(pathOrder, -1);
     }
 
-    /** Writes the block. {@code method} is below {@link #METHODS_MAX}, {@code path} its path. */
+    /** Writes the header block of a call. {@code method} is the index of {@code path}, below {@link #METHODS_MAX}. */
     void encode(int method, String path, ByteBuffer out) {
         out.put((byte) (0x80 | METHOD_POST)).put((byte) (0x80 | SCHEME_HTTP));
         if (pathOrder[method] < 0) {

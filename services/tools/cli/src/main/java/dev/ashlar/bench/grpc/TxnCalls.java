@@ -7,14 +7,14 @@ import dev.ashlar.bench.load.Payload;
 import dev.ashlar.common.protobuf.ProtoWriter;
 
 /**
- * {@code KV.Txn}: that the keys of a group exist ({@code CreateRevision > 0}, as etcd's clients say it), then a put of
- * each.
+ * Encodes a {@code KV.Txn} that checks that all keys of a group exist ({@code CreateRevision > 0}, as etcd's clients
+ * express it) and then puts each of them.
  */
 final class TxnCalls implements Calls {
     private static final int COMPARE = 1;
     private static final int SUCCESS = 2;
     private static final int REQUEST_PUT = 2;
-    /** {@code TxnResponse.succeeded}. */
+    /** Protobuf field number of {@code TxnResponse.succeeded}. */
     static final int SUCCEEDED = 2;
 
     private final byte[][] compares;
@@ -44,7 +44,7 @@ final class TxnCalls implements Calls {
         return compareCreateRevision(1, key);
     }
 
-    /** {@code Compare{result, target: CREATE, key, create_revision: 0}}; {@code result} 0 is EQUAL, 1 GREATER. */
+    /** Encodes a comparison of a key's create revision with 0. {@code result} is 0 for EQUAL and 1 for GREATER. */
     static byte[] compareCreateRevision(int result, byte[] key) {
         return ProtoWriter.joined(
                 ProtoWriter.number(1, result),

@@ -8,7 +8,7 @@ import java.util.List;
 import dev.ashlar.bench.load.Client;
 import dev.ashlar.bench.load.Payload;
 
-/** {@code POST /v1/batch} with the puts of several clients. Immutable. */
+/** Encodes {@code POST /v1/batch} requests that combine the puts of several clients. Immutable. */
 final class AshlarBatchRequests {
     private static final byte[] POST = Heads.ascii("POST /v1/batch");
     private static final byte[] BEGIN = Heads.ascii("{\"items\":[");
@@ -19,10 +19,10 @@ final class AshlarBatchRequests {
 
     private final Payload payload;
     private final byte[][] values;
-    /** For each member, all that precedes the number of bytes of the body. */
+    /** For each server, the request's bytes from the end of the path up to the value of {@code Content-Length}. */
     private final byte[][] heads;
 
-    /** {@code token} may be empty. */
+    /** Prepares the constant parts of the requests. The bearer token may be empty. */
     AshlarBatchRequests(Payload payload, List<InetSocketAddress> members, String token) {
         this.payload = payload;
         values = new byte[payload.valueCount()][];
@@ -32,7 +32,7 @@ final class AshlarBatchRequests {
         heads = Heads.open(members, token, "Content-Type: application/json\r\nContent-Length: ");
     }
 
-    /** Bytes of a request with so many puts, at most. */
+    /** Upper bound for the size of a batch request with this number of puts, in bytes. */
     int bytesMax(int puts) {
         return POST.length + heads[0].length + 64 + bodyBytes(puts);
     }
@@ -42,7 +42,7 @@ final class AshlarBatchRequests {
         return BEGIN.length + puts * (put + 1) - 1 + END.length;
     }
 
-    /** Writes the whole request. */
+    /** Writes one batch request with the given puts, addressed to the server with the index {@code member}. */
     void encode(List<Client> puts, int member, ByteBuffer out) {
         out.put(POST).put(heads[member]).put(Heads.ascii(bodyBytes(puts.size()) + "\r\n\r\n"));
         out.put(BEGIN);

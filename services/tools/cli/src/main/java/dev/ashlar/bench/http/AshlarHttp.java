@@ -11,7 +11,9 @@ import dev.ashlar.bench.load.Payload;
 import dev.ashlar.bench.load.Target;
 import dev.ashlar.client.route.LeaderMap;
 
-/** A cluster of ours by its HTTP API: each key to the leader of its shard, or any store in turn. */
+/**
+ * Benchmark target for Ashlar's HTTP API. Requests go to the leader of the key's shard, or to the stores round-robin.
+ */
 public final class AshlarHttp implements Target {
     private final String name;
     private final List<InetSocketAddress> endpoints;
@@ -19,19 +21,22 @@ public final class AshlarHttp implements Target {
     private final String token;
     private final int gather;
     private Requests requests;
-    private Optional<AshlarBatchRequests> together = Optional.empty();
+    private Optional<AshlarBatchRequests> batched = Optional.empty();
     private List<InetSocketAddress> members;
     private Route route;
     private ToLeader following;
 
     /**
-     * A target with a name for reports.
+     * Creates a target.
      *
-     * @param endpoints stores to ask; with {@code toLeader} one that responds is enough, the others are learned
-     * @param toLeader send each key to its shard's leader; else every store in turn, which forwards writes
+     * @param name the target's name in reports
+     * @param endpoints the stores' addresses; with {@code toLeader}, one reachable store suffices to discover the
+     *     others
+     * @param toLeader whether to send each request to its shard's leader, instead of round-robin to stores that forward
+     *     writes
      * @param token for {@code Authorization: Bearer}, or empty
-     * @param gather requests with puts that may be in flight to one store: puts that come meanwhile share the next one,
-     *     as in the Java client. 0 gives each put a request of its own
+     * @param gather maximum number of put requests in flight to one store. Further puts are batched into the next
+     *     request, as in the Java client. 0 disables batching
      */
     public AshlarHttp(String name, List<InetSocketAddress> endpoints, boolean toLeader, String token, int gather) {
         this.name = name;
@@ -41,7 +46,7 @@ public final class AshlarHttp implements Target {
         this.gather = gather;
     }
 
-    /** A target that gives each put a request of its own. */
+    /** Creates a target that does not batch puts. */
     public AshlarHttp(String name, List<InetSocketAddress> endpoints, boolean toLeader, String token) {
         this(name, endpoints, toLeader, token, 0);
     }
@@ -68,7 +73,7 @@ public final class AshlarHttp implements Target {
             case TXN -> new AshlarTxnRequests(payload, members, token);
             case LOCK -> new AshlarLockRequests(payload, spec.clients(), members, token);
         };
-        together = gather > 0 && requests instanceof AshlarRequests
+        batched = gather > 0 && requests instanceof AshlarRequests
                 ? Optional.of(new AshlarBatchRequests(payload, members, token))
                 : Optional.empty();
     }
@@ -93,9 +98,9 @@ public final class AshlarHttp implements Target {
 
     @Override
     public Lane lane(Loop loop) {
-        Lane alone = new HttpLane(loop, requests, route, members);
-        return together.<Lane>map(batches -> new GatheringLane(loop, alone, requests, batches, route, members, gather))
-                .orElse(alone);
+        Lane single = new HttpLane(loop, requests, route, members);
+        return batched.<Lane>map(batches -> new GatheringLane(loop, single, requests, batches, route, members, gather))
+                .orElse(single);
     }
 
     @Override

@@ -9,8 +9,8 @@ import dev.ashlar.bench.load.Outcome;
 import dev.ashlar.bench.load.Payload;
 
 /**
- * {@code POST} and then {@code DELETE /v1/locks/{name}}; the names are the keys of the payload, each client is an
- * owner.
+ * Acquires and releases a lock with {@code POST} and {@code DELETE /v1/locks/{name}}. The payload's keys serve as lock
+ * names, and each client is a separate owner.
  */
 final class AshlarLockRequests implements Requests {
     private static final byte[] POST = Heads.ascii("POST /v1/locks/");

@@ -17,7 +17,7 @@ final class AshlarRequests implements Requests {
     private final byte[][] putTail;
     private final byte[][] getTail;
 
-    /** {@code token} may be empty. */
+    /** Prepares the constant parts of the requests. The bearer token may be empty. */
     AshlarRequests(Payload payload, List<InetSocketAddress> members, String token) {
         this.payload = payload;
         paths = Heads.paths(payload);

@@ -10,7 +10,8 @@ import dev.ashlar.bench.load.Outcome;
 import dev.ashlar.bench.load.Payload;
 
 /**
- * {@code POST /v1/txn}: that the keys of a group exist, then a put of each. Payloads must be {@link Payload#grouped}.
+ * Encodes a {@code POST /v1/txn} that checks that all keys of a group exist and then puts each of them. The payload
+ * must be {@link Payload#grouped}.
  */
 final class AshlarTxnRequests implements Requests {
     private static final byte[] POST = Heads.ascii("POST /v1/txn");
@@ -23,7 +24,10 @@ final class AshlarTxnRequests implements Requests {
     private static final byte[] CLOSE = Heads.ascii("\"}");
     private static final byte[] END = Heads.ascii("]}");
 
-    /** Bytes of a result beside its key, at the least; all three are longer than an answer without any. */
+    /**
+     * Minimum size of one put's result in the response, excluding its key. With three results, a response is larger
+     * than that of a failed transaction.
+     */
     private static final int RESULT_BYTES_MIN = 20;
 
     private final Payload payload;
@@ -72,7 +76,7 @@ final class AshlarTxnRequests implements Requests {
         }
     }
 
-    /** The answer to compares that did not hold has no results. */
+    /** Judges success by the response size, since a transaction whose comparisons failed returns no results. */
     @Override
     public int outcome(Client client, int status, long bodyBytes) {
         if (status != 200) {

@@ -9,12 +9,12 @@ import dev.ashlar.bench.load.Payload;
 import dev.ashlar.bench.load.Target;
 import dev.ashlar.bench.load.Workload;
 
-/** etcd by its JSON gateway, members in turn. */
+/** Benchmark target for etcd's JSON gateway. Requests go to the members round-robin. */
 public final class EtcdJson implements Target {
     private final List<InetSocketAddress> members;
     private Requests requests;
 
-    /** The client addresses of the members that shall be asked. */
+    /** Creates a target for the given client addresses of etcd members. */
     public EtcdJson(List<InetSocketAddress> members) {
         this.members = List.copyOf(members);
     }

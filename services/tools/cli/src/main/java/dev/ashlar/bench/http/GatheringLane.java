@@ -12,17 +12,17 @@ import dev.ashlar.bench.load.Outcome;
 import dev.ashlar.bench.load.Target;
 
 /**
- * One loop's puts, gathered as the Java client gathers them: a put is sent at once while few requests to its store are
- * in flight; those that come meanwhile share the next request. Reads take the way of all other requests.
+ * Batches the puts of one event loop as the Java client does. A put is sent at once while few requests to its store are
+ * in flight; otherwise it joins the next request. Reads are never batched.
  */
 final class GatheringLane implements Target.Lane {
-    /** Most puts of one request. */
+    /** Maximum number of puts in one batch request. */
     static final int PUTS_MAX = 256;
 
     private final Loop loop;
     private final Target.Lane reads;
-    private final Requests alone;
-    private final AshlarBatchRequests together;
+    private final Requests single;
+    private final AshlarBatchRequests batched;
     private final Route route;
     private final List<InetSocketAddress> members;
     private final int requestsMax;
@@ -31,22 +31,22 @@ final class GatheringLane implements Target.Lane {
     private static final class Store {
         private final ArrayDeque<Client> waiting = new ArrayDeque<>();
         private final ArrayDeque<PutsLink> idle = new ArrayDeque<>();
-        private int underWay;
+        private int inFlight;
     }
 
-    /** @param requestsMax requests with puts that may be in flight to one store */
+    /** Creates a lane that keeps at most {@code requestsMax} put requests in flight to each store. */
     GatheringLane(
             Loop loop,
             Target.Lane reads,
-            Requests alone,
-            AshlarBatchRequests together,
+            Requests single,
+            AshlarBatchRequests batched,
             Route route,
             List<InetSocketAddress> members,
             int requestsMax) {
         this.loop = loop;
         this.reads = reads;
-        this.alone = alone;
-        this.together = together;
+        this.single = single;
+        this.batched = batched;
         this.route = route;
         this.members = members;
         this.requestsMax = requestsMax;
@@ -66,16 +66,16 @@ final class GatheringLane implements Target.Lane {
 
     private void send(int member) {
         Store store = stores.get(member);
-        while (store.underWay < requestsMax && !store.waiting.isEmpty()) {
+        while (store.inFlight < requestsMax && !store.waiting.isEmpty()) {
             List<Client> puts = new ArrayList<>();
             while (puts.size() < PUTS_MAX && !store.waiting.isEmpty()) {
                 puts.add(store.waiting.poll());
             }
-            store.underWay++;
+            store.inFlight++;
             try {
                 link(member).send(puts);
             } catch (IOException e) {
-                answered(member, puts, i -> Outcome.IO);
+                completed(member, puts, i -> Outcome.IO);
             }
         }
     }
@@ -87,7 +87,7 @@ final class GatheringLane implements Target.Lane {
             link = idle.pollLast();
         }
         if (link == null) {
-            link = new PutsLink(loop, this, alone, together, member, members.get(member));
+            link = new PutsLink(loop, this, single, batched, member, members.get(member));
             loop.remember(link);
         }
         return link;
@@ -97,9 +97,9 @@ final class GatheringLane implements Target.Lane {
         stores.get(member).idle.addLast(link);
     }
 
-    /** @param outcomes of each put, by its position */
-    void answered(int member, List<Client> puts, java.util.function.IntUnaryOperator outcomes) {
-        stores.get(member).underWay--;
+    /** Completes the puts of one request. {@code outcomes} maps the index of each put to its outcome. */
+    void completed(int member, List<Client> puts, java.util.function.IntUnaryOperator outcomes) {
+        stores.get(member).inFlight--;
         send(member);
         for (int i = 0; i < puts.size(); i++) {
             int outcome = outcomes.applyAsInt(i);

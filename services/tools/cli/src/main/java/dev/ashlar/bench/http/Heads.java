@@ -6,7 +6,7 @@ import java.util.List;
 
 import dev.ashlar.bench.load.Payload;
 
-/** The parts of requests that do not change during a run. */
+/** Precomputes the parts of HTTP requests that do not change during a run. */
 final class Heads {
     private Heads() {}
 
@@ -14,7 +14,7 @@ final class Heads {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Every key as it stands in a path: of what needs an escape, keys hold braces alone. */
+    /** Returns all keys percent-encoded for a URL path. Braces are their only characters that need escaping. */
     static byte[][] paths(Payload payload) {
         byte[][] paths = new byte[payload.keyCount()][];
         for (int i = 0; i < paths.length; i++) {
@@ -25,14 +25,14 @@ final class Heads {
     }
 
     /**
-     * For each member what follows the path, up to the empty line; {@code token} may be empty, {@code more} holds
-     * lines.
+     * For each server, returns the request head from the end of the path through the empty line. {@code token} may be
+     * empty; {@code more} holds additional header lines.
      */
     static byte[][] of(List<InetSocketAddress> members, String token, String more) {
         return open(members, token, more + "\r\n");
     }
 
-    /** The same without the empty line: the request goes on behind {@code more}. */
+    /** Like {@link #of}, but without the final empty line, so that the caller can continue the last header. */
     static byte[][] open(List<InetSocketAddress> members, String token, String more) {
         return members.stream()
                 .map(member -> ascii(" HTTP/1.1\r\nHost: " + member.getHostString() + ":" + member.getPort() + "\r\n"

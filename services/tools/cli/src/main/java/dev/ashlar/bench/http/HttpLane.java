@@ -12,8 +12,8 @@ import dev.ashlar.bench.load.Outcome;
 import dev.ashlar.bench.load.Target;
 
 /**
- * One loop's connections: a last-in first-out pool per server, so that few sockets stay warm. Opens what it lacks;
- * never more than clients.
+ * The HTTP connections of one event loop, in a LIFO pool per server so that a few sockets are reused most. Connections
+ * are opened on demand, at most one per client and server.
  */
 final class HttpLane implements Target.Lane {
     private final Loop loop;
@@ -44,7 +44,7 @@ final class HttpLane implements Target.Lane {
             }
             link.send(client);
         } catch (IOException e) {
-            answered(member, client, Outcome.IO);
+            completed(member, client, Outcome.IO);
         }
     }
 
@@ -52,7 +52,7 @@ final class HttpLane implements Target.Lane {
         idle.get(member).addLast(link);
     }
 
-    void answered(int member, Client client, int outcome) {
+    void completed(int member, Client client, int outcome) {
         if (outcome != Outcome.OK) {
             route.failed(member, outcome);
         }

@@ -8,7 +8,7 @@ import dev.ashlar.bench.load.Link;
 import dev.ashlar.bench.load.Loop;
 import dev.ashlar.bench.load.Outcome;
 
-/** A keep-alive connection with at most one request in flight; goes back to its pool when the answer is whole. */
+/** A keep-alive connection with at most one request in flight. It returns to its pool after each response. */
 final class HttpLink extends Link {
     private final ResponseParser parser = new ResponseParser();
     private final HttpLane lane;
@@ -42,13 +42,13 @@ final class HttpLink extends Link {
         }
     }
 
-    private void finish(boolean nothingBehind) {
-        Client answered = client;
-        if (answered == null || !nothingBehind) {
+    private void finish(boolean noExtraBytes) {
+        Client finished = client;
+        if (finished == null || !noExtraBytes) {
             close(Outcome.PROTOCOL);
             return;
         }
-        int outcome = requests.outcome(answered, parser.status(), parser.bodyBytes());
+        int outcome = requests.outcome(finished, parser.status(), parser.bodyBytes());
         boolean reuse = parser.keepAlive();
         client = null;
         parser.reset();
@@ -57,7 +57,7 @@ final class HttpLink extends Link {
         } else {
             close(Outcome.IO);
         }
-        lane.answered(member, answered, outcome);
+        lane.completed(member, finished, outcome);
     }
 
     @Override
@@ -68,7 +68,7 @@ final class HttpLink extends Link {
             return;
         }
         boolean whole = outcome == Outcome.IO && parser.endOfStream();
-        lane.answered(
+        lane.completed(
                 member, waiting, whole ? requests.outcome(waiting, parser.status(), parser.bodyBytes()) : outcome);
     }
 }

@@ -7,22 +7,21 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 
-/** Small questions by HTTP to servers that may not be up yet. */
+/** Sends short HTTP requests to servers that may not be up yet. */
 public final class HttpProbe {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private HttpProbe() {}
 
-    /** What came back; status 0 when nothing did. */
+    /** An HTTP response. The status is 0 if no response arrived. */
     public record Answer(int status, String body) {}
 
-    /** GET. */
     public static Answer get(String uri) {
         return send(HttpRequest.newBuilder(URI.create(uri)));
     }
 
-    /** POST of JSON. */
+    /** Sends a POST request with a JSON body. */
     public static Answer post(String uri, String json) {
         return send(HttpRequest.newBuilder(URI.create(uri))
                 .header("Content-Type", "application/json")
@@ -31,9 +30,9 @@ public final class HttpProbe {
 
     private static Answer send(HttpRequest.Builder request) {
         try {
-            HttpResponse<String> answer =
+            HttpResponse<String> response =
                     HTTP.send(request.timeout(TIMEOUT).build(), HttpResponse.BodyHandlers.ofString());
-            return new Answer(answer.statusCode(), answer.body());
+            return new Answer(response.statusCode(), response.body());
         } catch (IOException e) {
             return new Answer(0, "");
         } catch (InterruptedException e) {

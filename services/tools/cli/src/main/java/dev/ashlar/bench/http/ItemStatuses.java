@@ -3,8 +3,8 @@ package dev.ashlar.bench.http;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads the statuses of the items from the answer to a batch, which arrives in any pieces. Inside of a text a quotation
- * mark has an escape before it, so what is looked for can only be the name of a field.
+ * Streaming parser for the item statuses in a batch response. It only searches for {@code "status":}, which is safe
+ * because quotation marks inside JSON strings are escaped.
  */
 final class ItemStatuses implements ResponseParser.Body {
     private static final byte[] NAME = "\"status\":".getBytes(StandardCharsets.US_ASCII);
@@ -14,7 +14,7 @@ final class ItemStatuses implements ResponseParser.Body {
     private int count;
     private int matched;
 
-    /** @param itemsMax statuses beyond so many are dropped */
+    /** Creates a parser that keeps the first {@code itemsMax} statuses. */
     ItemStatuses(int itemsMax) {
         statuses = new int[itemsMax];
     }
@@ -44,17 +44,17 @@ final class ItemStatuses implements ResponseParser.Body {
         }
     }
 
-    /** How many statuses were read. */
+    /** Number of item statuses parsed so far. */
     int count() {
         return count;
     }
 
-    /** The status of item {@code i}. */
+    /** The HTTP status of the batch item with index {@code i}. */
     int status(int i) {
         return statuses[i];
     }
 
-    /** Ready for the next answer. */
+    /** Resets the parser for the next response. */
     void reset() {
         java.util.Arrays.fill(statuses, 0);
         count = 0;

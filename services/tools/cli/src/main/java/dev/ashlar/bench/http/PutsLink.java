@@ -15,23 +15,23 @@ final class PutsLink extends Link {
     private final ItemStatuses items = new ItemStatuses(GatheringLane.PUTS_MAX);
     private final ResponseParser parser = new ResponseParser(items);
     private final GatheringLane lane;
-    private final Requests alone;
-    private final AshlarBatchRequests together;
+    private final Requests single;
+    private final AshlarBatchRequests batched;
     private final int member;
     private List<Client> puts = List.of();
 
     PutsLink(
             Loop loop,
             GatheringLane lane,
-            Requests alone,
-            AshlarBatchRequests together,
+            Requests single,
+            AshlarBatchRequests batched,
             int member,
             InetSocketAddress address)
             throws IOException {
         super(loop, address);
         this.lane = lane;
-        this.alone = alone;
-        this.together = together;
+        this.single = single;
+        this.batched = batched;
         this.member = member;
     }
 
@@ -40,9 +40,9 @@ final class PutsLink extends Link {
         next.forEach(put -> put.link = this);
         if (next.size() == 1) {
             Client put = next.getFirst();
-            alone.encode(put, member, out(alone.bytesMax(put)));
+            single.encode(put, member, out(single.bytesMax(put)));
         } else {
-            together.encode(next, member, out(together.bytesMax(next.size())));
+            batched.encode(next, member, out(batched.bytesMax(next.size())));
         }
         flush();
     }
@@ -59,15 +59,15 @@ final class PutsLink extends Link {
         }
     }
 
-    private void finish(boolean nothingBehind) {
-        List<Client> answered = puts;
-        if (answered.isEmpty() || !nothingBehind) {
+    private void finish(boolean noExtraBytes) {
+        List<Client> finished = puts;
+        if (finished.isEmpty() || !noExtraBytes) {
             close(Outcome.PROTOCOL);
             return;
         }
-        int[] outcomes = new int[answered.size()];
+        int[] outcomes = new int[finished.size()];
         for (int i = 0; i < outcomes.length; i++) {
-            outcomes[i] = outcome(answered, i);
+            outcomes[i] = outcome(finished, i);
         }
         boolean reuse = parser.keepAlive();
         puts = List.of();
@@ -78,18 +78,18 @@ final class PutsLink extends Link {
         } else {
             close(Outcome.IO);
         }
-        lane.answered(member, answered, i -> outcomes[i]);
+        lane.completed(member, finished, i -> outcomes[i]);
     }
 
-    private int outcome(List<Client> answered, int i) {
+    private int outcome(List<Client> finished, int i) {
         int status = parser.status();
-        if (answered.size() == 1) {
-            return alone.outcome(answered.getFirst(), status, parser.bodyBytes());
+        if (finished.size() == 1) {
+            return single.outcome(finished.getFirst(), status, parser.bodyBytes());
         }
         if (status != 200 && status != 207) {
             return status;
         }
-        if (items.count() != answered.size()) {
+        if (items.count() != finished.size()) {
             return Outcome.WRONG_ANSWER;
         }
         return items.status(i) < 300 ? Outcome.OK : items.status(i);
@@ -101,7 +101,7 @@ final class PutsLink extends Link {
         puts = List.of();
         if (!waiting.isEmpty()) {
             IntUnaryOperator same = i -> outcome;
-            lane.answered(member, waiting, same);
+            lane.completed(member, waiting, same);
         }
     }
 }

@@ -5,21 +5,21 @@ import java.nio.ByteBuffer;
 import dev.ashlar.bench.load.Client;
 
 /**
- * How one API says its operations in HTTP/1.1. Everything that can be is made before the run. Shared by all loops:
- * immutable.
+ * Encodes the operations of one API as HTTP/1.1 requests, mostly from bytes prepared before the run. Immutable, and
+ * shared by all event loops.
  */
 interface Requests {
-    /** How many requests one operation takes. */
+    /** Number of HTTP requests per operation. */
     default int steps() {
         return 1;
     }
 
-    /** Most bytes that {@link #encode} writes for this operation. */
+    /** Upper bound for the number of bytes that {@link #encode} writes for the client's current request. */
     int bytesMax(Client client);
 
-    /** Writes the whole request. {@code member} is the server it goes to (its name is in the Host header). */
+    /** Writes the client's current request. {@code member} is the index of the server, for the Host header. */
     void encode(Client client, int member, ByteBuffer out);
 
-    /** What an answer means, as {@link dev.ashlar.bench.load.Outcome}. */
+    /** Maps a response to its {@link dev.ashlar.bench.load.Outcome}. */
     int outcome(Client client, int status, long bodyBytes);
 }

@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /**
- * Reads HTTP/1.1 answers from bytes that arrive in any pieces. Keeps the status, the length of the body and whether the
- * connection stays; bodies are counted and passed on. One per connection, reset by itself for the next answer.
+ * Incremental parser of HTTP/1.1 responses. It keeps the status, the body length and the keep-alive flag, and passes
+ * the body on without buffering it. Each connection has one parser, and resets it after each response.
  */
 final class ResponseParser {
     /** A header line beyond this many bytes is a protocol error. */
@@ -13,10 +13,10 @@ final class ResponseParser {
 
     private static final int KEPT_LINE_BYTES = 256;
 
-    /** Takes the body as it arrives: {@code bytes[from..to)}, valid during the call only. */
+    /** Consumer of a response body. Each part, {@code bytes[from..to)}, is valid only during the call. */
     @FunctionalInterface
     interface Body {
-        /** Drops the body. */
+        /** A consumer that discards the response body. */
         Body DROPPED = (bytes, from, to) -> {};
 
         void more(byte[] bytes, int from, int to);
@@ -54,10 +54,10 @@ final class ResponseParser {
     }
 
     /**
-     * Takes bytes until one answer is whole.
+     * Consumes bytes until the input ends or one response is complete, which {@link #isDone} then reports.
      *
-     * @return the position behind the last byte used; {@link #isDone} tells whether the answer is whole
-     * @throws IllegalArgumentException when this is not HTTP
+     * @return the position after the last byte consumed
+     * @throws IllegalArgumentException if the input is not valid HTTP
      */
     int feed(byte[] bytes, int from, int to) {
         int i = from;
@@ -204,7 +204,7 @@ final class ResponseParser {
         return n;
     }
 
-    /** The size of a chunk; extensions behind a semicolon are ignored. */
+    /** Parses the hexadecimal size of an HTTP chunk, ignoring chunk extensions. */
     private long hex(int length) {
         long n = 0;
         int i = 0;
@@ -221,7 +221,7 @@ final class ResponseParser {
         return n;
     }
 
-    /** The connection ended: true when that is how this answer ends. */
+    /** Signals that the connection has closed. Returns whether the response is complete. */
     boolean endOfStream() {
         if (state == State.UNTIL_CLOSE) {
             state = State.DONE;
@@ -233,7 +233,7 @@ final class ResponseParser {
         return state == State.DONE;
     }
 
-    /** Ready for the next answer. */
+    /** Resets the parser for the next response. */
     void reset() {
         state = State.STATUS;
     }
@@ -246,7 +246,7 @@ final class ResponseParser {
         return bodyBytes;
     }
 
-    /** May the connection be used again? */
+    /** Whether the connection may be reused for another request. */
     boolean keepAlive() {
         return keepAlive;
     }

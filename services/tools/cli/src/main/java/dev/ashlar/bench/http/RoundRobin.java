@@ -2,7 +2,7 @@ package dev.ashlar.bench.http;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Every server in turn, whatever the key. */
+/** Routes requests to the servers round-robin, regardless of the key. */
 final class RoundRobin implements Route {
     private final int members;
     private final AtomicInteger turn = new AtomicInteger();
@@ -18,6 +18,6 @@ final class RoundRobin implements Route {
 
     @Override
     public void failed(int member, int outcome) {
-        // The next turn goes to another server anyway.
+        // Nothing to do: the next request goes to another server anyway.
     }
 }

@@ -1,10 +1,10 @@
 package dev.ashlar.bench.http;
 
-/** Which server an operation goes to. Called on loop threads. */
+/** Chooses the server for each operation. Called on event loop threads. */
 interface Route {
-    /** A member in {@code 0..members-1}. */
+    /** Returns the index of the server for a key, in {@code 0..members-1}. */
     int memberFor(int key);
 
-    /** An operation sent to {@code member} failed in a way that says the server is gone or leads no more. */
+    /** Reports a failed operation, which may mean that the server {@code member} is down or no longer the leader. */
     void failed(int member, int outcome);
 }

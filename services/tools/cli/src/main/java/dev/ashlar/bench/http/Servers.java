@@ -8,26 +8,26 @@ import java.util.Optional;
 
 import dev.ashlar.client.http.Connection;
 
-/** Addresses of stores as the client takes them, and back. Over plain HTTP. */
+/** Converts between the stores' socket addresses and the forms that the Java client uses. Plain HTTP only. */
 public final class Servers {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private Servers() {}
 
-    /** Base URLs. */
+    /** Converts socket addresses to {@code http://} base URLs. */
     public static List<URI> urls(List<InetSocketAddress> servers) {
         return servers.stream()
                 .map(server -> URI.create("http://" + server.getHostString() + ":" + server.getPort()))
                 .toList();
     }
 
-    /** A connection; {@code token} may be empty. */
+    /** Returns the Java client's connection settings for these servers. The bearer token may be empty. */
     public static Connection connection(List<InetSocketAddress> servers, String token) {
         return new Connection(
                 urls(servers), Optional.of(token).filter(text -> !text.isEmpty()), Optional.empty(), TIMEOUT);
     }
 
-    /** Addresses that can be connected to. */
+    /** Resolves the host names of the addresses. */
     public static List<InetSocketAddress> resolved(List<InetSocketAddress> servers) {
         return servers.stream()
                 .map(server -> new InetSocketAddress(server.getHostString(), server.getPort()))

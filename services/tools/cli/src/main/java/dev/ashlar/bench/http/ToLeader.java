@@ -15,13 +15,13 @@ import dev.ashlar.client.route.LeaderMap;
 import dev.ashlar.common.key.ShardHash;
 
 /**
- * To the leader of the key's shard.
+ * Routes each request to the leader of its key's shard.
  *
  * <ol>
- *   <li>The shard of every key is computed before the run; leaders come from {@code GET /v1/cluster}, every 2 s and at
- *       once after a failure.
- *   <li>A server whose connection failed is left out for 500 ms; until the map names another leader, the remaining
- *       servers are asked in turn (each forwards).
+ *   <li>The shard of every key is computed before the run. Leaders are fetched from {@code GET /v1/cluster} every 2 s,
+ *       and right after a failure.
+ *   <li>A server whose connection failed is skipped for 500 ms. Until the map names another leader, its requests go
+ *       round-robin to the remaining servers, which forward them.
  * </ol>
  */
 final class ToLeader implements Route, AutoCloseable {
@@ -62,7 +62,7 @@ final class ToLeader implements Route, AutoCloseable {
             while (true) {
                 if (wanted.tryAcquire(REFRESH_MS, TimeUnit.MILLISECONDS)) {
                     wanted.drainPermits();
-                    // Failures come in crowds while there is no leader: ask at a measured pace.
+                    // Failures come in bursts while there is no leader, so limit the rate of refreshes.
                     TimeUnit.MILLISECONDS.sleep(REFRESH_MS_MIN);
                 }
                 LeaderMap.fetch(http, connection, Servers.urls(alive()))

@@ -5,7 +5,7 @@ package dev.ashlar.bench.load;
  * thread owns it.
  */
 public final class Client {
-    /** Position among all clients of the run. */
+    /** Index of this client among all clients of the run. */
     public final int id;
 
     /** True for a read, false for a write. */
@@ -17,16 +17,16 @@ public final class Client {
     /** Index of the value in the {@link Payload}; only for writes. */
     public int value;
 
-    /** Which request of the operation is in flight, 0 the first; more than one only for {@link Workload#LOCK}. */
+    /** Zero-based index of the operation's current request. Only {@link Workload#LOCK} has several requests. */
     public int step;
 
-    /** When the operation was handed to the lane, {@link System#nanoTime()}. */
+    /** The {@link System#nanoTime()} at which the current operation was submitted. */
     public long startNanos;
 
     /** The connection that carries the operation; set by the lane, null when idle. */
     public Link link;
 
-    /** Idle, with the first operation still to be chosen. */
+    /** Creates an idle client. */
     public Client(int id) {
         this.id = id;
     }

@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 
 /**
- * What one loop, or all loops together, saw during the counted time. Latencies in nanoseconds, 3 significant digits, up
- * to 2 minutes.
+ * Latencies and errors of one event loop, or of all loops, during the measurement. Latencies are in nanoseconds, with 3
+ * significant digits, up to 2 minutes.
  */
 public final class Counts {
     private static final long HIGHEST_NANOS = 120_000_000_000L;
@@ -23,7 +23,7 @@ public final class Counts {
         errors.merge(outcome, 1L, Long::sum);
     }
 
-    /** Adds what another one counted. */
+    /** Merges the latencies and errors of {@code other} into this object. */
     public void add(Counts other) {
         reads.add(other.reads);
         writes.add(other.writes);
@@ -47,7 +47,7 @@ public final class Counts {
         return all;
     }
 
-    /** Failed operations by {@link Outcome}. */
+    /** Number of failed operations for each {@link Outcome}. */
     public Map<Integer, Long> errors() {
         return errors;
     }

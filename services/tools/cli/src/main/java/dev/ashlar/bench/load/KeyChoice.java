@@ -2,12 +2,14 @@ package dev.ashlar.bench.load;
 
 import java.util.SplittableRandom;
 
-/** Which key the next operation takes. Implementations hold no state that changes: all loops share one. */
+/**
+ * The distribution from which each operation's key is drawn. Implementations are immutable and shared by all threads.
+ */
 public sealed interface KeyChoice {
-    /** A key index in {@code 0..keys-1}. */
+    /** Draws a key index in {@code 0..keys-1}. */
     int next(SplittableRandom random);
 
-    /** Every key equally often. */
+    /** Uniform distribution: every key is equally likely. */
     record Uniform(int keys) implements KeyChoice {
         @Override
         public int next(SplittableRandom random) {
@@ -16,8 +18,8 @@ public sealed interface KeyChoice {
     }
 
     /**
-     * A few keys often, most keys seldom: rank r with probability ~ 1/r^0.99, drawn by the method of Gray et al.
-     * ("Quickly generating billion-record synthetic databases", 1994). Ranks are scattered over the key space by a
+     * Zipfian distribution: the key of rank r has probability ~ 1/r^0.99, drawn by the method of Gray et al. ("Quickly
+     * generating billion-record synthetic databases", 1994). Ranks are scattered over the key space by a
      * multiplication, so that hot keys are not neighbours.
      */
     final class Zipf implements KeyChoice {
@@ -27,7 +29,7 @@ public sealed interface KeyChoice {
         private final double alpha = 1 / (1 - THETA);
         private final double eta;
 
-        /** Sums {@code keys} terms once. */
+        /** Precomputes the distribution's constants, in time linear in {@code keys}. */
         public Zipf(int keys) {
             this.keys = keys;
             double sum = 0;
@@ -44,7 +46,7 @@ public sealed interface KeyChoice {
             return (int) (rank(random.nextDouble()) * 2_654_435_761L % keys);
         }
 
-        /** The rank, 0 the most frequent, for a number in [0, 1). */
+        /** Maps a uniform random number in [0, 1) to a key's popularity rank, where 0 is the most frequent. */
         long rank(double u) {
             double uz = u * zeta;
             if (uz < 1) {

@@ -8,8 +8,8 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 
 /**
- * A non-blocking connection, owned by one loop's thread. A protocol encodes into {@link #out}, calls {@link #flush} and
- * gets what arrives by {@link #received}.
+ * A non-blocking connection, confined to one event loop's thread. A subclass encodes requests into {@link #out}, calls
+ * {@link #flush}, and gets incoming bytes through {@link #received}.
  */
 public abstract class Link {
     private static final int OUT_BYTES = 16 << 10;
@@ -22,7 +22,7 @@ public abstract class Link {
     private boolean open = true;
     private boolean dirty;
 
-    /** Starts to connect; bytes written before it is connected wait. */
+    /** Starts connecting. Bytes written before the connection is established are buffered. */
     @SuppressWarnings("this-escape")
     protected Link(Loop loop, SocketAddress address) throws IOException {
         this.loop = loop;
@@ -38,7 +38,7 @@ public abstract class Link {
         }
     }
 
-    /** Bytes from the server: {@code bytes[0..length)}, valid during this call only. */
+    /** Receives bytes from the server, {@code bytes[0..length)}, which are valid only during this call. */
     protected abstract void received(byte[] bytes, int length);
 
     /** The connection is gone; every client that waits on it must be completed with {@code outcome}. Called once. */
@@ -49,7 +49,7 @@ public abstract class Link {
         return open;
     }
 
-    /** The buffer to encode into, with room for {@code bytes} more. */
+    /** Returns the output buffer, enlarged if necessary to hold {@code bytes} more bytes. */
     protected final ByteBuffer out(int bytes) {
         if (out.remaining() < bytes) {
             int needed = out.position() + bytes;
@@ -63,7 +63,7 @@ public abstract class Link {
         return out;
     }
 
-    /** Sends at the end of the loop's turn, together with what else this turn encodes. */
+    /** Schedules a flush for the end of the event loop iteration, so that several requests share one write. */
     protected final void flushLater() {
         if (!dirty) {
             dirty = true;
@@ -71,7 +71,7 @@ public abstract class Link {
         }
     }
 
-    /** Sends now as much as the socket takes, the rest when it has room. */
+    /** Writes as much output as the socket accepts now, and the rest when it becomes writable. */
     protected final void flush() {
         dirty = false;
         if (!open || out.position() == 0 || !channel.isConnected()) {
@@ -91,7 +91,7 @@ public abstract class Link {
         }
     }
 
-    /** The selector found the connection ready. */
+    /** Handles a selector event: finishes connecting, writes pending output, or reads. */
     final void ready(ByteBuffer buffer, byte[] bytes) {
         try {
             if (key.isConnectable()) {
@@ -123,7 +123,7 @@ public abstract class Link {
         }
     }
 
-    /** Closes; clients that wait on the connection end with {@code outcome}. */
+    /** Closes the connection, and completes the operations in flight on it with {@code outcome}. */
     public final void close(int outcome) {
         if (!open) {
             return;
@@ -134,7 +134,7 @@ public abstract class Link {
             key.cancel();
             channel.close();
         } catch (IOException e) {
-            // The descriptor is released in any case, and nobody waits for this answer.
+            // Ignored: the descriptor is released even if close() fails.
         }
         lost(outcome);
     }

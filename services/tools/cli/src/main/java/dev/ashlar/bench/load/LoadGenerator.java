@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
-/** Runs load against a target and counts. One run at a time per instance; the calling thread waits for the end. */
+/** Runs load against a target and measures it. An instance does one run at a time, and blocks the calling thread. */
 public final class LoadGenerator {
     private final Payload payload;
     private final KeyChoice choice;
@@ -20,15 +20,15 @@ public final class LoadGenerator {
         this.observer = observer;
     }
 
-    /** A generator that draws keys uniformly and that nobody observes. */
+    /** Creates a generator with a uniform key distribution and no observer. */
     public LoadGenerator(Payload payload) {
         this(payload, new KeyChoice.Uniform(payload.keyCount()), Observer.NONE);
     }
 
     /**
-     * Runs to the end.
+     * Runs one workload and returns its measurements.
      *
-     * @param serverPids processes whose CPU and memory are measured during the counted time; may be empty
+     * @param serverPids processes whose CPU and memory are measured; may be empty
      */
     public LoadResult run(Target target, LoadSpec spec, List<Long> serverPids) throws InterruptedException {
         if (spec.workload() == Workload.LOCK && payload.keyCount() < spec.clients()) {
@@ -37,7 +37,7 @@ public final class LoadGenerator {
         }
         target.prepare(payload, spec);
         long start = System.nanoTime();
-        // Every key is written, however long it takes.
+        // The LOAD workload has no time limit: it ends when every key is written.
         boolean all = spec.workload() == Workload.LOAD;
         long from = all ? start : start + spec.warmUp().toNanos();
         long to = all ? Long.MAX_VALUE : from + spec.counted().toNanos();
@@ -81,7 +81,7 @@ public final class LoadGenerator {
         return run(target, LoadSpec.of(Workload.LOAD, clients, Duration.ZERO, Duration.ofSeconds(1)), serverPids);
     }
 
-    /** Returns when the thread has ended, or at that time. */
+    /** Waits until the thread ends or {@link System#nanoTime()} reaches {@code nanoTime}. */
     private static void joinUntil(Thread thread, long nanoTime) throws InterruptedException {
         if (nanoTime == Long.MAX_VALUE) {
             thread.join();

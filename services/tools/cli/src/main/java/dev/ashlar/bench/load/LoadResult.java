@@ -1,11 +1,11 @@
 package dev.ashlar.bench.load;
 
 /**
- * What a run showed.
+ * The measurements of one run, excluding its warm-up.
  *
- * @param seconds counted time
- * @param counts latencies and errors of the counted time
- * @param clientCpuSeconds CPU of this process (the load generator) in the counted time
+ * @param seconds duration of the measurement
+ * @param counts latencies and errors
+ * @param clientCpuSeconds CPU time of the load generator's process
  * @param servers CPU and memory of the server processes; zero when no process ids were given
  */
 public record LoadResult(
@@ -15,12 +15,12 @@ public record LoadResult(
         Counts counts,
         double clientCpuSeconds,
         ProcessStat.Usage servers) {
-    /** Successful operations. */
+    /** Number of successful operations. */
     public long operations() {
         return counts.reads().getTotalCount() + counts.writes().getTotalCount();
     }
 
-    /** Failed operations. */
+    /** Number of failed operations. */
     public long errors() {
         return counts.errors().values().stream().mapToLong(Long::longValue).sum();
     }

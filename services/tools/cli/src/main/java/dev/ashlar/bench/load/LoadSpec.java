@@ -3,18 +3,18 @@ package dev.ashlar.bench.load;
 import java.time.Duration;
 
 /**
- * One run of load.
+ * The parameters of one run.
  *
  * @param clients operations in flight at any time, 1..{@value #CLIENTS_MAX}
- * @param warmUp time before counting starts; answers that arrive in it are thrown away
- * @param counted time during which answers are counted; {@link Workload#LOAD} ignores both and counts from start to end
- * @param threads selector threads, 1..16; clients are dealt out evenly
- * @param timeout an operation without an answer for so long is an error and its connection is closed
- * @param seed of the choice of keys and values: the same for every target that is compared
+ * @param warmUp time before the measurement; responses that arrive in it are not counted
+ * @param counted duration of the measurement; {@link Workload#LOAD} ignores both durations and is measured whole
+ * @param threads selector threads, 1..16; clients are distributed evenly
+ * @param timeout time after which an operation without a response fails and its connection is closed
+ * @param seed random seed for choosing keys and values; use the same for all targets that are compared
  */
 public record LoadSpec(
         Workload workload, int clients, Duration warmUp, Duration counted, int threads, Duration timeout, long seed) {
-    /** Most clients of one run; each may need one socket per server. */
+    /** Maximum number of clients in one run. Each may need one socket per server. */
     public static final int CLIENTS_MAX = 16_384;
 
     public LoadSpec {

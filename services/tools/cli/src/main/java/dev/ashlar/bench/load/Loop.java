@@ -15,16 +15,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * One thread that drives its share of the clients.
+ * An event loop: one thread that drives its share of the clients.
  *
  * <ol>
- *   <li>Every client is given an operation and a lane sends it.
- *   <li>A turn: wait for sockets, let each decode; each answer is counted and its client is given the next operation at
- *       once; at the end of the turn connections that hold encoded requests send them.
- *   <li>An operation that failed is counted by its outcome; its client pauses {@value #PAUSE_NANOS} ns, so that a dead
- *       server is not hammered.
- *   <li>Every 100 ms operations older than the timeout are failed and their connection is closed.
- *   <li>After the counted time no new operation starts; the loop ends when all answers are in or after the timeout.
+ *   <li>Each client gets an operation, which a {@link Target.Lane} sends.
+ *   <li>Each iteration waits for ready sockets and decodes their responses. A response is counted, and its client gets
+ *       the next operation at once. At the end of the iteration, buffered requests are flushed.
+ *   <li>A failed operation is counted by its outcome. Its client pauses for {@value #PAUSE_NANOS} ns, so that a dead
+ *       server is not flooded.
+ *   <li>Every 100 ms, operations older than the timeout are failed and their connections are closed.
+ *   <li>After the measurement no new operation starts. The loop ends when all responses have arrived or timed out.
  * </ol>
  */
 public final class Loop implements Runnable {
@@ -100,7 +100,7 @@ public final class Loop implements Runnable {
         lane = target.lane(this);
     }
 
-    /** A lane opened a connection: the loop closes it when the run ends. */
+    /** Registers a connection, so that the loop closes it when the run ends. */
     public void remember(Link link) {
         links.add(link);
     }
@@ -113,7 +113,7 @@ public final class Loop implements Runnable {
         dirty.add(link);
     }
 
-    /** The answer to the client's operation is in, or will never come. */
+    /** Reports that the client's current request has succeeded or failed, and schedules its next request. */
     public void completed(Client client, int outcome) {
         long now = System.nanoTime();
         client.link = null;
@@ -154,7 +154,7 @@ public final class Loop implements Runnable {
         lane.submit(client);
     }
 
-    /** A client that failed goes on: with the same key when every key must be written, else with a new operation. */
+    /** Resumes a client after a failure. The LOAD workload retries the same key; others start a new operation. */
     private void resume(Client client, long now) {
         if (spec.workload() == Workload.LOAD) {
             submit(client, now);
@@ -179,7 +179,7 @@ public final class Loop implements Runnable {
         return true;
     }
 
-    /** A key that no other client takes. */
+    /** Draws a key that no other client uses, so that locks are uncontended. */
     private int ownKey(Client client) {
         return random.nextInt(payload.keyCount() / spec.clients()) * spec.clients() + client.id;
     }

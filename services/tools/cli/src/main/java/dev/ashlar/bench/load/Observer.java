@@ -1,14 +1,16 @@
 package dev.ashlar.bench.load;
 
 /**
- * Sees every finished operation, e.g. to find when writes to a shard go on. Called on loop threads: must be quick and
- * safe for several threads.
+ * Callback for every finished operation, for example to detect when a shard accepts writes again. It runs on event loop
+ * threads, so it must be fast and thread-safe.
  */
 @FunctionalInterface
 public interface Observer {
-    /** Sees nothing. */
+    /** An observer that does nothing. */
     Observer NONE = (client, outcome, endNanos) -> {};
 
-    /** {@code client} still holds the operation: key, kind and start. {@code outcome} as in {@link Outcome}. */
+    /**
+     * Called when an operation ends with an {@link Outcome}. {@code client} still holds its key, kind and start time.
+     */
     void finished(Client client, int outcome, long endNanos);
 }

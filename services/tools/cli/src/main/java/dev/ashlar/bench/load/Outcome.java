@@ -1,21 +1,21 @@
 package dev.ashlar.bench.load;
 
 /**
- * How an operation ended, as one number so that nothing is allocated: 0 is success, 100..999 an HTTP status, from
- * {@value #GRPC} a gRPC status, negative what the client itself saw.
+ * Result codes of operations, as plain integers to avoid allocation: 0 is success, 100..999 an HTTP status, {@value
+ * #GRPC} and above a gRPC status, and negative codes are errors that the client detected.
  */
 public final class Outcome {
-    /** The answer came and is what was asked for. */
+    /** The operation succeeded with the expected response. */
     public static final int OK = 0;
     /** The connection could not be opened or broke. */
     public static final int IO = -1;
-    /** No answer within the timeout. */
+    /** No response arrived within the timeout. */
     public static final int TIMEOUT = -2;
-    /** A read that found nothing or a value of another size. */
+    /** The response has unexpected content, such as a missing key or a value of the wrong size. */
     public static final int WRONG_ANSWER = -3;
-    /** Bytes that are not the protocol. */
+    /** The server's response violates the protocol. */
     public static final int PROTOCOL = -4;
-    /** Added to a gRPC status code. */
+    /** Offset that is added to a gRPC status code to form an outcome. */
     public static final int GRPC = 1000;
 
     private Outcome() {}

@@ -12,10 +12,10 @@ import java.util.SplittableRandom;
  * seldom sees one twice; a write takes one of them at random.
  */
 public final class Payload {
-    /** Most different values of one run. */
+    /** Maximum number of distinct values in one run. */
     public static final int VALUES_MAX = 1024;
 
-    /** Keys of one group. */
+    /** Number of keys in a group that shares a shard, and so in one transaction. */
     public static final int GROUP = 3;
 
     private static final int VALUE_POOL_BYTES = 4 << 20;
@@ -44,8 +44,8 @@ public final class Payload {
     }
 
     /**
-     * Keys as {@code prefix{digits}n} with n from 0 to {@value #GROUP} - 1: group i has keys {@code i * GROUP} and
-     * those behind it.
+     * Generates keys of the form {@code prefix{digits}n}, with n from 0 to {@value #GROUP} - 1. Group i consists of the
+     * consecutive keys from index {@code i * GROUP}.
      */
     public static Payload grouped(String prefix, int groups, int keyBytes, int valueBytes, long seed) {
         int digits = keyBytes - prefix.length() - "{}n".length();
@@ -75,22 +75,21 @@ public final class Payload {
         return (prefix + "0".repeat(digits - number.length()) + number + suffix).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** How many keys there are. */
     public int keyCount() {
         return keys.length;
     }
 
-    /** The bytes of key {@code i}; not to be changed. */
+    /** Returns key {@code i}. The caller must not modify the array. */
     public byte[] key(int i) {
         return keys[i];
     }
 
-    /** How many different values there are. */
+    /** Number of distinct values. */
     public int valueCount() {
         return values.length;
     }
 
-    /** The bytes of value {@code i}, {@code 0..valueCount()-1}; not to be changed. */
+    /** Returns value {@code i}, in {@code 0..valueCount()-1}. The caller must not modify the array. */
     public byte[] value(int i) {
         return values[i];
     }

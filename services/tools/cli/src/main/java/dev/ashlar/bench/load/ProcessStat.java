@@ -14,11 +14,11 @@ public final class ProcessStat {
     private ProcessStat() {}
 
     /**
-     * What several processes have used since they started.
+     * The total resource usage of several processes since they started.
      *
-     * @param cpuSeconds user and system time of all
-     * @param rssBytes resident memory of all, now
-     * @param peakRssBytes the sum of each one's peak since its start
+     * @param cpuSeconds user and system CPU time
+     * @param rssBytes current resident memory
+     * @param peakRssBytes the sum of each process's peak resident memory
      */
     public record Sample(double cpuSeconds, long rssBytes, long peakRssBytes) {
         /** CPU used since {@code earlier}, memory as of now. */
@@ -27,10 +27,10 @@ public final class ProcessStat {
         }
     }
 
-    /** CPU seconds of an interval and the memory at its end, of all processes together. */
+    /** The total CPU time of several processes during an interval, and their memory at its end. */
     public record Usage(double cpuSeconds, long rssBytes, long peakRssBytes) {}
 
-    /** Reads all of {@code pids}. */
+    /** Samples the total CPU time and memory of the given processes. */
     public static Sample sample(List<Long> pids) {
         double cpu = 0;
         long rss = 0;
@@ -50,7 +50,9 @@ public final class ProcessStat {
         return sample(List.of(ProcessHandle.current().pid())).cpuSeconds();
     }
 
-    /** utime + stime of a /proc/PID/stat line; the name in brackets may hold spaces and brackets. */
+    /**
+     * Returns utime + stime of a /proc/PID/stat line, in seconds. The process name may contain spaces and parentheses.
+     */
     static double cpuSeconds(String stat) {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).trim().split(" ", -1);
         // Field 3 (state) is the first after the name: utime is field 14, stime field 15.

@@ -1,41 +1,38 @@
 package dev.ashlar.bench.load;
 
-/** A cluster under load, by one protocol. */
+/** A cluster to benchmark, together with the protocol used to reach it. */
 public interface Target extends AutoCloseable {
     /** The name in reports, e.g. {@code ashlar} or {@code etcd-grpc}. */
     String name();
 
     /**
-     * Prepares whatever can be prepared for these keys and values. Called once per run, before any lane is made.
+     * Precomputes the requests for these keys and values. Called once per run, before any lane is made.
      *
-     * @throws IllegalArgumentException when this target does not know the workload
+     * @throws IllegalArgumentException when this target does not support the workload
      */
     void prepare(Payload payload, LoadSpec spec);
 
-    /**
-     * How many requests one operation takes, sent one after the other by {@link Client#step}. Known after
-     * {@link #prepare}.
-     */
+    /** Number of sequential requests per operation; see {@link Client#step}. Valid after {@link #prepare}. */
     default int steps() {
         return 1;
     }
 
     /**
-     * The way of one loop's operations to the servers. Called once per loop and run; the lane belongs to that loop's
-     * thread.
+     * Creates the sender for one event loop's operations. Called once per loop and run; the result is confined to that
+     * loop's thread.
      */
     Lane lane(Loop loop);
 
-    /** Lets go of threads that the target itself runs, e.g. one that follows the shard map. */
+    /** Stops the target's background threads, such as one that refreshes the shard map. */
     @Override
     default void close() {}
 
-    /** Takes the operations of one loop to connections. */
+    /** Sends the operations of one event loop over its connections. */
     interface Lane {
         /**
-         * Sends the next request of {@code client}'s operation. Never throws for I/O: whatever happens,
-         * {@link Loop#completed} is called once, from within this call only with a failure (a success would start the
-         * next operation and nest without end).
+         * Sends the next request of {@code client}'s operation. I/O errors are not thrown: {@link Loop#completed} is
+         * always called exactly once. It may be called synchronously only for a failure, since a success would start
+         * the next operation and recurse without bound.
          */
         void submit(Client client);
     }

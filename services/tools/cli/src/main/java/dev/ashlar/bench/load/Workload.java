@@ -2,19 +2,19 @@ package dev.ashlar.bench.load;
 
 import java.util.Locale;
 
-/** What the clients do. */
+/** The mix of operations that the benchmark's clients send. */
 public enum Workload {
     /** Writes only. */
     PUT(0),
     /** Linearizable reads only. */
     GET(100),
-    /** 95 reads for 5 writes. */
+    /** 95 % reads and 5 % writes. */
     MIXED(95),
-    /** Writes every key once, in order, and ends: fills a server before it is read. */
+    /** Writes every key once, in order, and ends. Used to populate a cluster before reading. */
     LOAD(0),
-    /** A transaction: that {@value Payload#GROUP} keys of one tag exist, then a put of each. */
+    /** Transactions that check that {@value Payload#GROUP} keys with the same tag exist, and then put each of them. */
     TXN(0),
-    /** A lock of the client's own, acquired and released: one operation. */
+    /** Acquires and releases an uncontended lock; the pair counts as one operation. */
     LOCK(0);
 
     private final int readPercent;
@@ -23,12 +23,12 @@ public enum Workload {
         this.readPercent = readPercent;
     }
 
-    /** Reads among 100 operations. */
+    /** Percentage of operations that are reads. */
     public int readPercent() {
         return readPercent;
     }
 
-    /** The word used on the command line and in reports. */
+    /** The workload's name on the command line and in reports. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }

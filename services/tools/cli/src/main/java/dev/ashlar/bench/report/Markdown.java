@@ -3,13 +3,15 @@ package dev.ashlar.bench.report;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A Markdown table whose columns line up in plain text too: the first column to the left, numbers to the right. */
+/**
+ * Formats Markdown tables that also line up as plain text. The first column is left-aligned, the others right-aligned.
+ */
 public final class Markdown {
     private static final int LINE_MAX = 120;
 
     private Markdown() {}
 
-    /** Every row must have as many cells as {@code head}. Ends with a newline. */
+    /** Formats a table that ends with a newline. Every row must have as many cells as {@code head}. */
     public static String table(List<String> head, List<List<String>> rows) {
         int[] widths = new int[head.size()];
         measure(head, widths);
@@ -24,7 +26,7 @@ public final class Markdown {
         return out.toString();
     }
 
-    /** {@code text} with lines of at most 120 characters; rows of tables stay whole. */
+    /** Wraps text at 120 characters, leaving table rows intact. */
     public static String wrap(String text) {
         return text.lines()
                 .map(line -> line.startsWith("|")

@@ -9,7 +9,7 @@ import org.HdrHistogram.Histogram;
 import dev.ashlar.bench.load.LoadResult;
 import dev.ashlar.bench.load.Outcome;
 
-/** Results of load one below the other. */
+/** Formats benchmark results as a table. */
 public final class ResultTable {
     private static final List<String> HEAD = List.of(
             "target",
@@ -49,7 +49,7 @@ public final class ResultTable {
         return Markdown.table(HEAD, rows);
     }
 
-    /** Errors by their words, or 0. */
+    /** Formats a run's error counts by kind, such as "3× timeout"; or "0" if there are none. */
     public static String errors(LoadResult result) {
         return result.errors() == 0
                 ? "0"

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 /**
  * A piece of syntax whose meaning depends on the program that reads the file.
  *
- * @param note for {@link Items#noteKey}
+ * @param note the warning to report through {@link Items#noteKey}
  */
 record Ambiguity(Pattern syntax, String note) {
     Ambiguity(String syntax, String note) {

@@ -3,8 +3,8 @@ package dev.ashlar.cli.bulk;
 import java.util.Map;
 
 /**
- * The assignments of a {@code .env} or {@code .properties} file. Only the last one of a name becomes an item, so that it also
- * counts with {@code --if-absent}.
+ * The assignments of a {@code .env} or {@code .properties} file. Only the last assignment of each name is imported, so
+ * that it also wins with {@code --if-absent}.
  */
 final class Assignments {
     record Assigned(int line, String value) {}
@@ -12,7 +12,7 @@ final class Assignments {
     private final Items items;
     private final Map<String, Assigned> byName;
 
-    /** @param byName an empty map, which gives the order of the items */
+    /** Collects assignments in {@code byName}, an empty map whose iteration order becomes the order of the items. */
     Assignments(Items items, Map<String, Assigned> byName) {
         this.items = items;
         this.byName = byName;

@@ -16,37 +16,37 @@ import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
 
 /**
- * Writes items by {@code POST /v1/batch}. Each carries an idempotency key: what met a shard without a leader, or broke
- * off, is sent again and applies once. Threads may share it.
+ * Writes items with {@code POST /v1/batch}. Each item carries an idempotency key, so it can be retried after a missing
+ * leader or a broken connection and is still applied once. Thread-safe.
  */
 public final class BatchSender {
-    /** Items of one request. */
+    /** Maximum number of items in one request. */
     public static final int ITEMS_MAX = 256;
 
-    /** Bytes of keys and values of one request; a single larger item still goes, alone. */
+    /** Maximum size of the keys and values in one request. A single larger item is sent alone. */
     public static final int BYTES_MAX = 512 << 10;
 
     private static final long PAUSE_MS = 250;
     private static final Pattern ITEM = Pattern.compile("\\bitems\\[(\\d{1,6})]");
 
-    /** An item that was not written, with the code of the API and a sentence. */
+    /** An item that was not written, with the API's error code and message. */
     public record Refused(BulkItem item, String code, String detail) {}
 
-    /** Beginning of the idempotency keys. */
+    /** Random prefix of the idempotency keys, unique to this sender. */
     private final String run = UUID.randomUUID().toString();
 
     private final ApiClient stores;
     private final long timeoutMs;
 
-    /** @param timeoutMs how long an item is tried that no store can write now */
+    /** Creates a sender that retries temporarily refused items for up to {@code timeoutMs}. */
     public BatchSender(ApiClient stores, long timeoutMs) {
         this.stores = stores;
         this.timeoutMs = timeoutMs;
     }
 
     /**
-     * Writes the items of one request, and gives those that were refused. No key may be in it twice: an item that is
-     * sent again comes after those behind it.
+     * Writes one batch, and returns the items that were refused. The keys must be distinct, since retries can reorder
+     * the items.
      */
     public List<Refused> send(List<BulkItem> items) throws InterruptedException {
         List<Refused> refused = new ArrayList<>();
@@ -67,15 +67,15 @@ public final class BatchSender {
 
     private void sendOnce(List<BulkItem> items, List<Refused> refused, List<Refused> later)
             throws InterruptedException {
-        JsonValue answers;
+        JsonValue results;
         try {
-            answers = JsonValue.of(stores.ask(call(items))).path("items");
+            results = JsonValue.of(stores.ask(call(items))).path("items");
         } catch (AshlarException wrong) {
             Matcher item = ITEM.matcher(wrong.detail());
             if (wrong.status() != 400 || !item.find()) {
                 throw wrong;
             }
-            // One that is wrong in itself has the whole request refused.
+            // One invalid item fails the whole request. Refuse that item, and retry the others.
             int number = Integer.parseInt(item.group(1));
             for (int i = 0; i < items.size(); i++) {
                 (i == number ? refused : later).add(new Refused(items.get(i), wrong.code(), wrong.detail()));
@@ -83,14 +83,14 @@ public final class BatchSender {
             return;
         }
         int at = 0;
-        for (JsonValue answer : answers) {
-            int status = answer.path("status").asInt();
-            // A delete of what is not there has nothing left to do.
+        for (JsonValue result : results) {
+            int status = result.path("status").asInt();
+            // Deleting a missing key (404) counts as success.
             if (status >= 300 && status != 404) {
                 Refused one = new Refused(
                         items.get(at),
-                        answer.path("code").asText(),
-                        answer.path("detail").asText());
+                        result.path("code").asText(),
+                        result.path("detail").asText());
                 (status == 429 || status == 503 || status == 504 ? later : refused).add(one);
             }
             at++;

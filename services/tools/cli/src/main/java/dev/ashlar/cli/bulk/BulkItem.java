@@ -8,8 +8,8 @@ import dev.ashlar.client.http.JsonValue;
 /**
  * One write of a batch.
  *
- * @param place where it stands in its file, for a person
- * @param fields as {@code POST /v1/batch} takes them
+ * @param place the item's position in the input, for messages
+ * @param fields the item's JSON fields for {@code POST /v1/batch}
  */
 public record BulkItem(String place, String key, Map<String, Object> fields) {
     /** Whether the key is deleted, not written. */
@@ -17,7 +17,7 @@ public record BulkItem(String place, String key, Map<String, Object> fields) {
         return text("op").equals("delete");
     }
 
-    /** The bytes that are written; none for a deletion. */
+    /** The value to write; empty for a deletion. */
     public byte[] value() {
         return Base64.getDecoder().decode(text("value"));
     }

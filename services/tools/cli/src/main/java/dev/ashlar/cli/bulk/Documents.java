@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
  * {@code etcdctl get -w json}. One thread; memory: one document.
  */
 final class Documents {
-    /** The shape of the stream. */
+    /** The top-level structure of the input: JSON lines, a JSON array, or etcdctl's output. */
     enum Form {
         LINES,
         LIST,
@@ -22,7 +22,7 @@ final class Documents {
 
     private final InputStream in;
     private final Form form;
-    /** Number of the last document, or of its first line. */
+    /** Index of the last document read or, for JSON lines, the number of its first line. */
     private long number;
 
     private long linesRead;
@@ -32,7 +32,7 @@ final class Documents {
     /** Whether the top level has fields that etcd's response does not have. */
     private boolean hasForeignFields;
 
-    /** @param in supports {@code mark} */
+    /** Detects the format and reads up to the first document. The stream must support {@code mark}. */
     Documents(InputStream in) throws IOException {
         this.in = in;
         skipByteOrderMark();
@@ -129,7 +129,7 @@ final class Documents {
         }
     }
 
-    /** The next line that is not blank, or the whole object when it is indented over several lines. */
+    /** Reads the next non-blank line, or a whole object if it is pretty-printed over several lines. */
     private byte[] line() throws IOException {
         while (!ended) {
             ByteArrayOutputStream line = new ByteArrayOutputStream();
@@ -158,7 +158,7 @@ final class Documents {
         return null;
     }
 
-    /** One JSON value that begins with this byte. */
+    /** Reads one JSON value, whose first byte {@code first} has already been consumed. */
     private byte[] value(int first) throws IOException {
         ByteArrayOutputStream value = new ByteArrayOutputStream();
         if (first != '{' && first != '[' && first != '"') {

@@ -106,7 +106,7 @@ final class DotEnv {
         return true;
     }
 
-    /** A quoted value may span lines. {@code first} is what follows the opening quote on its line. */
+    /** Reads a quoted value, which may span lines. {@code first} is the rest of the line after the opening quote. */
     private void quoted(String key, char quote, String first) throws IOException {
         int firstLine = at + 1;
         String place = "line " + firstLine;
@@ -144,7 +144,7 @@ final class DotEnv {
         }
     }
 
-    /** The character that a backslash and {@code c} stand for; -1 when both are literal. */
+    /** Returns the character for the escape sequence of a backslash and {@code c}, or -1 if that is no escape. */
     private static int unescape(char quote, char c) {
         if (quote == '\'') {
             return c == '\'' ? c : -1;

@@ -40,7 +40,7 @@ final class DottedKeys {
         }
     }
 
-    /** @param depth the number of mappings and sequences around the node */
+    /** Adds the keys for a node and its children. {@code depth} is the node's nesting level. */
     private void add(String key, Tree node, int depth) throws IOException {
         Tree.checkDepth(depth, node.line());
         chars += key.length()
@@ -70,7 +70,10 @@ final class DottedKeys {
         }
     }
 
-    /** In Quarkus, {@code ~} names the value of the parent itself. In Spring, a name in brackets takes no dot. */
+    /**
+     * Appends a name to its parent's dotted key. As in Quarkus, {@code ~} stands for the parent itself. As in Spring, a
+     * name in brackets is appended without a dot.
+     */
     private static String joined(String parent, String name) {
         if (name.equals("~")) {
             return parent;

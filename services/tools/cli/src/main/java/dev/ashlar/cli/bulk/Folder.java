@@ -66,7 +66,7 @@ final class Folder {
         }
         Path real = entry.toRealPath();
         if (!real.startsWith(root)) {
-            // Otherwise a commit could publish any file of the machine that runs the import.
+            // Otherwise a symlink committed to a repository could publish any file of the importing machine.
             items.reject(nextPlace(), key, "the symbolic link leads out of the folder");
         } else if (isHidden(real)) {
             items.reject(nextPlace(), key, "the symbolic link leads to a hidden name");
@@ -83,7 +83,10 @@ final class Folder {
         }
     }
 
-    /** The files of a mounted ConfigMap are links into a folder whose name begins with two dots. */
+    /**
+     * Whether a path has a hidden component. Names that begin with two dots are exempt, since the files of a mounted
+     * ConfigMap link into such a folder.
+     */
     private boolean isHidden(Path real) {
         for (Path name : root.relativize(real)) {
             if (name.toString().startsWith(".") && !name.toString().startsWith("..")) {

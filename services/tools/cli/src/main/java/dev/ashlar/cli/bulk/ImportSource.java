@@ -95,7 +95,7 @@ public final class ImportSource implements AutoCloseable {
         }
     }
 
-    /** A pipe can be read only once, so it is copied into a file that only this user can read. */
+    /** Copies a pipe into a temporary file that only this user can read, since the input is read more than once. */
     private static ImportSource buffered(InputStream pipe, Format format, Given given) throws IOException {
         Path copy = Files.createTempFile("ashlar-import-", "");
         try (OutputStream out = Files.newOutputStream(copy)) {
@@ -154,12 +154,12 @@ public final class ImportSource implements AutoCloseable {
                         + " `consul kv export`. YAML and nested JSON need --flatten. To store a whole file as one value, use `ashlar put KEY @FILE`");
     }
 
-    /** Makes items with a TTL invalid, for a keyspace that would refuse them. */
+    /** Treats items with a TTL as invalid, for a keyspace that does not support TTLs. */
     public void rejectTtls() {
         allowsTtl = false;
     }
 
-    /** Whether this is an export, whose keys are complete without {@code --prefix}. */
+    /** Whether the input is a JSON export, which contains full keys and needs no {@code --prefix}. */
     public boolean isExport() {
         return format == Format.JSON;
     }

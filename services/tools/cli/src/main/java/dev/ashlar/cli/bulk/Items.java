@@ -23,7 +23,7 @@ public final class Items {
     private static final int PLACES_MAX = 20;
     private static final int REMEMBERED_KEYS_MAX = 250_000;
 
-    /** The keys that one note is about. */
+    /** The number of keys that one warning applies to, and their first positions in the input. */
     private static final class Noted {
         private final List<String> firstPlaces = new ArrayList<>();
         private long count;
@@ -55,12 +55,12 @@ public final class Items {
         return invalid;
     }
 
-    /** What is wrong with the first invalid items. */
+    /** Error messages for the first invalid items. */
     public List<String> errors() {
         return errors;
     }
 
-    /** What was left out, not kept, or may be meant differently. */
+    /** Warnings about input that was skipped, only partly kept, or ambiguous. */
     public List<String> notes() {
         List<String> notes = new ArrayList<>(fileNotes);
         keyNotes.forEach((what, noted) -> notes.add(Counted.of(noted.count, "key") + " " + what + " ("
@@ -84,7 +84,10 @@ public final class Items {
         }
     }
 
-    /** @param fields more fields for {@code POST /v1/batch}; an {@code op} among them replaces {@code put} */
+    /**
+     * Validates an item and passes it to the sink. {@code fields} are additional fields for {@code POST /v1/batch}; an
+     * {@code op} among them replaces {@code put}.
+     */
     void put(String place, String key, byte[] value, Map<String, Object> fields) throws InterruptedException {
         String whole = prefix + key;
         int bytes = whole.getBytes(StandardCharsets.UTF_8).length;
@@ -140,7 +143,7 @@ public final class Items {
         }
     }
 
-    /** Counts one key for a note, which is printed after "N keys". */
+    /** Counts one key for a warning. The text {@code what} is printed after "N keys". */
     void noteKey(String place, String what) {
         Noted noted = keyNotes.computeIfAbsent(what, first -> new Noted());
         if (++noted.count <= PLACES_MAX) {

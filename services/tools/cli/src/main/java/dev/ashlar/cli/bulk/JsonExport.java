@@ -26,7 +26,7 @@ final class JsonExport {
 
     private final Documents documents;
     private final Items items;
-    /** Whether some document names a key. If none does, this is JSON of another kind. */
+    /** Whether any document has a key field. If none has, the input is not an export. */
     private boolean recognized;
     /** Whether some item has a value, or is a deletion. */
     private boolean hasValues;
@@ -36,7 +36,10 @@ final class JsonExport {
         this.items = items;
     }
 
-    /** Returns whether the input has an end marker, which tells an export of no keys from a failed one. */
+    /**
+     * Reads an export. Returns whether its format has an end marker, which distinguishes an empty export from a failed
+     * one.
+     */
     static boolean read(InputStream in, Items items, boolean allowsKeysOnly) throws IOException, InterruptedException {
         Documents documents = new Documents(in);
         JsonExport export = new JsonExport(documents, items);
@@ -90,7 +93,7 @@ final class JsonExport {
 
     private void etcd(JsonValue item) throws InterruptedException {
         hasValues |= item.has("value");
-        // Registrations and leaderships, which would never expire here.
+        // Skip keys with a lease, such as service registrations and leader keys: imported, they would never expire.
         if (!item.path("lease").asText("0").equals("0")) {
             items.noteKey(
                     documents.place(),
@@ -188,7 +191,7 @@ final class JsonExport {
                 : "it needs `key`, and either `text` or `value` (base64)";
     }
 
-    /** The decoded bytes; null after the item was rejected. */
+    /** Decodes a base64 field. If it is invalid, rejects the item and returns null. */
     private byte[] base64(String key, String field, JsonValue text) {
         if (!text.isText() && !text.isNull() && !text.equals(JsonValue.NOTHING)) {
             // An object would be stored as an empty value, and 8080 or true would pass for base64.

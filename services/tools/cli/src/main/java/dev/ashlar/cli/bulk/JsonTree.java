@@ -23,7 +23,7 @@ final class JsonTree {
         this.items = items;
     }
 
-    /** The only document of the text; empty if there is none. */
+    /** Parses the text as a single JSON document. Returns empty if it contains none. */
     static Optional<Tree> read(String text, Items items) throws IOException {
         JsonFactory json = JsonFactory.builder()
                 .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_TRAILING_COMMA)

@@ -14,9 +14,9 @@ final class TextFile {
     private TextFile() {}
 
     /**
-     * The text without a byte order mark, with {@code \n} for every line ending.
+     * Reads the text, removes the byte order mark, and converts all line endings to {@code \n}.
      *
-     * @param orLatin1 whether a file that is not UTF-8 is ISO 8859-1, as Java's resource bundles assume
+     * @param orLatin1 whether to fall back to ISO 8859-1 for invalid UTF-8, as Java's resource bundles do
      */
     static String read(InputStream in, boolean orLatin1, Items items) throws IOException {
         byte[] bytes = in.readNBytes(BYTES_MAX + 1);
@@ -58,12 +58,12 @@ final class TextFile {
         return true;
     }
 
-    /** A mark at the start of a later line is left over from joining two files. */
+    /** Normalizes line endings and removes byte order marks, which concatenated files also have on later lines. */
     private static String normalized(String text) {
         return text.replace("\r\n", "\n").replace('\r', '\n').replaceAll("(?m)^\uFEFF+", "");
     }
 
-    /** The number of the line that has this position, from 1. */
+    /** Returns the 1-based number of the line that contains a character position. */
     static long lineAt(String text, int position) {
         return 1 + text.chars().limit(position).filter(c -> c == '\n').count();
     }

@@ -16,7 +16,7 @@ sealed interface Tree {
 
     record Sequence(int line, List<Tree> items) implements Tree {}
 
-    /** @param entries in the order of the document */
+    /** A YAML mapping or JSON object, with its entries in document order. */
     record Mapping(int line, Map<String, Tree> entries) implements Tree {
         /** Adds an entry. A repeated name is refused, since programs disagree on whether the two are merged. */
         void add(int nameLine, String name, Tree value) throws IOException {

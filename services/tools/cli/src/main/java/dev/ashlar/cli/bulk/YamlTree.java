@@ -29,10 +29,10 @@ import org.yaml.snakeyaml.reader.StreamReader;
  * {@code 007} as text. Messages name lines and never quote values, which may be secrets.
  */
 final class YamlTree {
-    /** SnakeYAML's own default. Its time grows with the square of a scalar's length. */
+    /** Maximum input size, as in SnakeYAML's default. Parsing time grows with the square of a scalar's length. */
     private static final int CHARS_MAX = 3 << 20;
 
-    /** An alias costs nothing until it is flattened, but a merge copies entries. */
+    /** Limit on the entries that YAML merge keys ({@code <<}) may copy. Plain aliases share their node instead. */
     private static final int MERGED_ENTRIES_MAX = 1_000_000;
 
     private static final Pattern KNOWN_TAG =
@@ -43,7 +43,7 @@ final class YamlTree {
 
     private final Parser parser;
     private final Items items;
-    /** Only complete nodes, so that no node can contain itself. */
+    /** Anchored nodes by name. A node is added only once it is complete, so that it cannot contain itself. */
     private final Map<String, Tree> anchors = new HashMap<>();
 
     private long mergedEntries;
@@ -53,14 +53,14 @@ final class YamlTree {
         this.items = items;
     }
 
-    /** The only document of the text that is not empty; empty if there is none. */
+    /** Parses the single non-empty YAML document in the text. Returns empty if there is none. */
     static Optional<Tree> read(String text, Items items) throws IOException {
         if (text.length() > CHARS_MAX) {
             throw new IOException("it is larger than 3 MiB, the limit for YAML; split it");
         }
         Matcher oddSpace = ODD_SEPARATOR.matcher(text);
         if (oddSpace.find()) {
-            // YAML would take the name and its value for one text.
+            // YAML would parse the name and its value as a single string.
             throw new IOException("line " + TextFile.lineAt(text, oddSpace.start())
                     + " has a non-breaking space after its colon; use an ordinary space");
         }
@@ -115,7 +115,7 @@ final class YamlTree {
             }
             return target;
         }
-        // Within its own node, a name must not mean an earlier anchor.
+        // While a redefined anchor is being parsed, aliases must not resolve to its earlier definition.
         anchors.remove(event.getAnchor());
         Tree node;
         if (event instanceof ScalarEvent scalar) {

@@ -12,15 +12,15 @@ import dev.ashlar.cli.FileTrouble;
 import dev.ashlar.client.WriteOptions;
 import dev.ashlar.common.Limits;
 
-/** Checks of arguments that several commands share; what is wrong here is a wrong command line and is never sent. */
+/** Argument checks that several commands share. A failed check is a usage error, and no request is sent. */
 final class Arguments {
     private static final Pattern NO_SUCH_FILE = Pattern.compile("error[=:] ?2\\b");
 
     private Arguments() {}
 
-    /** The failure of a command that the user wanted to run; nothing has run. */
+    /** Converts the failure to start a user's command into an error with the exit code that a shell would use. */
     static CliException notStarted(IOException failure) {
-        // The number of the system's error says more than its text, which is in the user's language.
+        // Match the errno, since the message text may be localized.
         boolean missing =
                 NO_SUCH_FILE.matcher(String.valueOf(failure.getMessage())).find();
         return new CliException(
@@ -28,12 +28,12 @@ final class Arguments {
                 "the command cannot be started: " + FileTrouble.of(failure));
     }
 
-    /** Milliseconds as a duration in seconds, rounded up. */
+    /** Formats milliseconds as whole seconds, rounded up, such as "28s". */
     static String seconds(long ms) {
         return (ms + 999) / 1_000 + "s";
     }
 
-    /** The same terms with the time to live that {@code --ttl} gives, which may be null. */
+    /** Adds the value of {@code --ttl} to the write options, unless it is null. */
     static WriteOptions withTtl(WriteOptions options, String ttl) {
         if (ttl == null) {
             return options;
@@ -45,9 +45,9 @@ final class Arguments {
         return options.ttl(Duration.ofMillis(ms));
     }
 
-    /** Terms of a write that several commands share; {@code ifRevision} may be null. */
+    /** Builds write options from {@code --idempotency-key} and {@code --if-revision}. Either may be null. */
     static WriteOptions writeOptions(String idempotencyKey, Long ifRevision) {
-        // Without a key, the client chooses one for the writes that take it.
+        // Without an idempotency key, the client generates one for the writes that support it.
         WriteOptions options = idempotencyKey == null
                 ? WriteOptions.NONE
                 : WriteOptions.NONE.idempotencyKey(idempotencyKey(idempotencyKey));
@@ -60,7 +60,7 @@ final class Arguments {
         return options.ifRevision(ifRevision);
     }
 
-    /** The given idempotency key or a random one: every write carries one, so that it may be sent again. */
+    /** Validates the given idempotency key, or generates a random one, so that every write can be retried safely. */
     static String idempotencyKey(String given) {
         if (given == null) {
             return UUID.randomUUID().toString();

@@ -27,7 +27,7 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar backup}: all keys of the cluster into a file. */
+/** {@code ashlar backup}: writes all keys of the cluster to a file. */
 public final class BackupCommand implements Command {
     private Session root;
     private String file;
@@ -124,11 +124,14 @@ public final class BackupCommand implements Command {
                 + (both == 0 ? "" : " (" + both + " in both counts)");
     }
 
-    /** Fails when nobody reads any more, which a {@link PrintStream} keeps to itself: that backup is not whole. */
-    private static final class Whole extends OutputStream {
+    /**
+     * Output stream that throws when standard output is closed early. A {@link PrintStream} would swallow that error,
+     * and the truncated backup would look complete.
+     */
+    private static final class CheckedOutput extends OutputStream {
         private final PrintStream to;
 
-        Whole(PrintStream to) {
+        CheckedOutput(PrintStream to) {
             this.to = to;
         }
 
@@ -158,7 +161,7 @@ public final class BackupCommand implements Command {
 
     private Contents received(Progress progress) throws IOException, InterruptedException {
         if (file.equals("-")) {
-            return Download.to(new Whole(root.terminal().out()), root.stores(), excluded, progress);
+            return Download.to(new CheckedOutput(root.terminal().out()), root.stores(), excluded, progress);
         }
         if (S3Location.isS3(file)) {
             return uploaded(S3Location.parse(file), progress);

@@ -25,7 +25,12 @@ import dev.ashlar.cli.Terminal;
  * @param name what to call the backup in messages
  */
 record BackupSource(String name, Path file, Contents contents, boolean isTemporary) implements AutoCloseable {
-    /** @param argument a file, {@code -}, {@code s3://BUCKET/KEY}, or {@code s3://BUCKET/FOLDER/} for the newest backup with keys */
+    /**
+     * Opens and verifies a backup.
+     *
+     * @param argument a file, {@code -}, {@code s3://BUCKET/KEY}, or {@code s3://BUCKET/FOLDER/} for the newest backup
+     *     with keys
+     */
     static BackupSource of(String argument, Optional<String> keyspace, Terminal terminal) throws IOException {
         BackupSource source = open(argument, terminal, backup -> backup.unfitFor(keyspace));
         warn(source.name, source.contents, terminal);
@@ -37,7 +42,7 @@ record BackupSource(String name, Path file, Contents contents, boolean isTempora
         return open(argument, terminal, _ -> Optional.empty());
     }
 
-    /** Warns of a backup that the Jobs would neither keep nor restore. */
+    /** Prints warnings for a partial backup, and for one that the backup and restore Jobs would reject. */
     static void warn(String name, Contents backup, Terminal terminal) {
         backup.omission().ifPresent(what -> terminal.err().println("warning: the backup " + name + " " + what));
         backup.shortcoming().ifPresent(why -> terminal.err()
@@ -51,7 +56,7 @@ record BackupSource(String name, Path file, Contents contents, boolean isTempora
             return new BackupSource(argument, Path.of(argument), verify(Path.of(argument), terminal), false);
         }
         Path copy = Files.createTempDirectory("ashlar-").resolve("copy.backup");
-        // For Ctrl-C. The files are deleted in reverse order.
+        // Clean up after Ctrl-C too. deleteOnExit() deletes in reverse order, so the directory goes last.
         List.of(copy.getParent(), copy, Download.part(copy))
                 .forEach(path -> path.toFile().deleteOnExit());
         try {

@@ -31,7 +31,7 @@ public final class BenchCommand implements Command {
         return "\nOptions:\n" + options(new LoadRun()).getHelp().optionList();
     }
 
-    /** The options of a run; they are set when a line is parsed. */
+    /** Returns a picocli parser that stores the benchmark's options in {@code load}. */
     public static CommandLine options(LoadRun load) {
         return new CommandLine(load).setCaseInsensitiveEnumValuesAllowed(true).setUsageHelpWidth(110);
     }

@@ -3,8 +3,8 @@ package dev.ashlar.cli.command;
 import java.util.Map;
 
 /**
- * The locale of who called {@code bin/ashlar}, which gives this process one of UTF-8: what ashlar runs for a user gets
- * it back.
+ * Restores the user's locale for child processes. {@code bin/ashlar} overrides {@code LC_ALL} to run this process with
+ * UTF-8.
  */
 final class CallerLocale {
     private CallerLocale() {}

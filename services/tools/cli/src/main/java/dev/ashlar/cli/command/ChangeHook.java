@@ -9,8 +9,8 @@ import dev.ashlar.client.http.EventStream;
 import dev.ashlar.client.http.JsonValue;
 
 /**
- * Command that runs for each change, one after the other. It finds the change in its environment, and the new value on its
- * standard input.
+ * A user's command that runs once for each watched change, sequentially. It receives the change in environment
+ * variables, and the new value on standard input.
  */
 final class ChangeHook {
     private final List<String> command;
@@ -19,7 +19,7 @@ final class ChangeHook {
         this.command = command;
     }
 
-    /** Returns the exit code. */
+    /** Runs the command for one change, and returns its exit code. */
     int run(EventStream.Event event, JsonValue change) throws InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectOutput(ProcessBuilder.Redirect.INHERIT)

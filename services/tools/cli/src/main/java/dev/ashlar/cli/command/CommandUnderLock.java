@@ -15,24 +15,24 @@ import dev.ashlar.client.HeldLock;
 import dev.ashlar.client.error.AshlarException;
 
 /**
- * Runs a command while a lock is held, and not longer.
+ * Runs a command only as long as a lock is held.
  *
  * <ol>
  *   <li>{@link HeldLock#keep} renews the lock.
- *   <li>The command is told to end (SIGTERM) when the lock was lost, when only a third of its time is left, by the
- *       clock of this process, or when this process is told to end. A call that hangs holds none of that up.
- *   <li>What then still runs after a sixth of the lock's time is ended by force: before another can hold the lock.
- *   <li>The lock is released when the command has ended.
+ *   <li>The command gets SIGTERM when the lock is lost, when only a third of its TTL remains by the local clock, or
+ *       when this process is terminated. A hanging request does not delay this.
+ *   <li>Processes that still run after another sixth of the TTL are killed, before anyone else can acquire the lock.
+ *   <li>The lock is released when the command has exited.
  * </ol>
  *
- * <p>After a {@code kill -9} of this process nobody tells the command: that is what the fencing token is for.
+ * <p>After a {@code kill -9} of this process, the command keeps running. The fencing token protects against that.
  */
 final class CommandUnderLock {
     private final HeldLock lock;
     private final Duration third;
     private final PrintStream err;
-    /** Why the command has to end; empty when it has ended by itself. */
-    private final CompletableFuture<String> over = new CompletableFuture<>();
+    /** Completes with the reason to terminate the command, or with an empty string when the command has exited. */
+    private final CompletableFuture<String> stopReason = new CompletableFuture<>();
 
     private final CountDownLatch released = new CountDownLatch(1);
 
@@ -42,7 +42,7 @@ final class CommandUnderLock {
         this.err = err;
     }
 
-    /** Returns the command's exit code. Throws when it cannot be started; the lock is released then, too. */
+    /** Runs the command and returns its exit code. If it cannot be started, releases the lock and throws. */
     int run(List<String> command) throws IOException, InterruptedException {
         Thread atEnd = new Thread(this::endWithThisProcess, "end");
         Runtime.getRuntime().addShutdownHook(atEnd);
@@ -53,7 +53,7 @@ final class CommandUnderLock {
             try {
                 Runtime.getRuntime().removeShutdownHook(atEnd);
             } catch (IllegalStateException ending) {
-                // It is at work.
+                // The JVM is shutting down, so the hook is already running.
             }
         }
     }
@@ -76,9 +76,9 @@ final class CommandUnderLock {
     }
 
     private int await(Process process) throws InterruptedException {
-        var unused = process.onExit().thenRun(() -> over.complete(""));
-        lock.keep(() -> over.complete("the lock was lost"));
-        String why = untilOver();
+        var unused = process.onExit().thenRun(() -> stopReason.complete(""));
+        lock.keep(() -> stopReason.complete("the lock was lost"));
+        String why = awaitStopReason();
         if (!why.isEmpty()) {
             err.println("ashlar: " + why + ", the command is told to end");
             end(process);
@@ -88,12 +88,12 @@ final class CommandUnderLock {
         return exit;
     }
 
-    private String untilOver() throws InterruptedException {
+    private String awaitStopReason() throws InterruptedException {
         for (Duration spare = spare(); spare.isPositive(); spare = spare()) {
             try {
-                return over.get(spare.toNanos(), TimeUnit.NANOSECONDS);
+                return stopReason.get(spare.toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException perhapsRenewed) {
-                // The lock says.
+                // The lock may have been renewed meanwhile: check its remaining time again.
             } catch (ExecutionException never) {
                 throw new IllegalStateException(never);
             }
@@ -105,19 +105,19 @@ final class CommandUnderLock {
         return lock.left().minus(third);
     }
 
-    /** With all that it has started: a shell that ends does not take its children along. */
+    /** Terminates the command and all its descendants, since a shell does not stop its children when it exits. */
     private void end(Process process) throws InterruptedException {
-        List<ProcessHandle> all = family(Stream.of(process.toHandle()));
+        List<ProcessHandle> all = withDescendants(Stream.of(process.toHandle()));
         all.forEach(ProcessHandle::destroy);
         try {
             CompletableFuture.allOf(all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture[]::new))
                     .get(third.toMillis() / 2, TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException late) {
-            family(all.stream()).forEach(ProcessHandle::destroyForcibly);
+            withDescendants(all.stream()).forEach(ProcessHandle::destroyForcibly);
         }
     }
 
-    private static List<ProcessHandle> family(Stream<ProcessHandle> heads) {
+    private static List<ProcessHandle> withDescendants(Stream<ProcessHandle> heads) {
         return heads.flatMap(head -> Stream.concat(Stream.of(head), head.descendants()))
                 .toList();
     }
@@ -131,10 +131,10 @@ final class CommandUnderLock {
     }
 
     private void endWithThisProcess() {
-        over.complete("interrupted");
+        stopReason.complete("interrupted");
         try {
             released.await();
-        } catch (InterruptedException hurried) {
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
     }

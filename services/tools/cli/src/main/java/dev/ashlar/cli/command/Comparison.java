@@ -27,7 +27,7 @@ final class Comparison {
         SAME
     }
 
-    /** A summary of one value. {@code contentType} is empty when the input names none. */
+    /** The hash, size and preview of a value. {@code contentType} is empty if the input specifies none. */
     record Value(String hash, int bytes, String preview, String contentType, boolean expires) {
         static Value of(byte[] value, String contentType, boolean expires) {
             return new Value(sha256(value), value.length, ValuePreview.of(value), contentType, expires);
@@ -39,7 +39,7 @@ final class Comparison {
         void accept(Change change, String key, Value cluster, Value input);
     }
 
-    /** The value is null for a key that the input deletes. */
+    /** The input's values by key. The value is null for a key that the input deletes. */
     private final Map<String, Value> wanted = new LinkedHashMap<>();
 
     /** Adds an item of the input. If a key occurs twice, the last item counts. */
@@ -53,9 +53,10 @@ final class Comparison {
     }
 
     /**
-     * Runs the comparison, once.
+     * Runs the comparison. May be called only once.
      *
-     * @param scope prefix below which the cluster's other keys are reported too; null for the keys of the input alone
+     * @param scope a prefix under which keys that exist only in the cluster are reported too; null to compare only the
+     *     input's keys
      */
     void run(ApiClient stores, String scope, Listener listener) throws InterruptedException {
         if (scope == null && wanted.isEmpty()) {
@@ -92,7 +93,7 @@ final class Comparison {
         return sameType && input.hash.equals(cluster.hash) ? Change.SAME : Change.REPLACE;
     }
 
-    /** The longest prefix of all keys: no more of the cluster has to be read. */
+    /** Returns the longest common prefix of the input's keys, which limits the range that is read from the cluster. */
     private String commonPrefix() {
         String common = wanted.keySet().iterator().next();
         for (String key : wanted.keySet()) {

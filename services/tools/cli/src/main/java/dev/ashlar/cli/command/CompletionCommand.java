@@ -19,8 +19,8 @@ import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
 /**
- * {@code ashlar completion}: a script that completes words and options, and asks the cluster for its names: keys by
- * levels, stores and shards, by {@code ashlar completion --names KIND WORD}.
+ * {@code ashlar completion}: prints a shell script that completes commands and options. The script fetches the names of
+ * keys, stores and shards from the cluster with {@code ashlar completion --names KIND WORD}.
  */
 public final class CompletionCommand implements Command {
     private static final int NAMES_MAX = 200;
@@ -109,7 +109,7 @@ public final class CompletionCommand implements Command {
             }
             return ExitCode.OK.number();
         } catch (AshlarException nobody) {
-            // A shell that completes a word has no place for a message.
+            // Print no error, which would garble the command line during completion.
             return ExitCode.UNREACHABLE.number();
         }
     }
@@ -172,7 +172,7 @@ public final class CompletionCommand implements Command {
         return (names.isEmpty() ? "" : " names=" + names) + " ;;\n";
     }
 
-    /** Which names of the cluster an argument or the value of an option is one of. */
+    /** Returns the kind of names, such as "keys" or "stores", that completes an argument; empty if there is none. */
     private static String names(String command, String label) {
         return switch (label) {
             case "KEY", "PREFIX" -> "keys";

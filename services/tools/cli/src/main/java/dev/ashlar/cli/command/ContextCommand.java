@@ -15,7 +15,7 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar context}: names for clusters, and which of them is asked by itself. */
+/** {@code ashlar context}: saves clusters under names, and selects the one that commands use by default. */
 public final class ContextCommand implements Command {
     @Override
     public Syntax syntax() {
@@ -56,7 +56,7 @@ public final class ContextCommand implements Command {
         }
         boolean isNew = common.has("--endpoint");
         if (isNew) {
-            // Checks the addresses.
+            // Validate the endpoints before saving them.
             var unused = session.endpoints();
         }
         // Another endpoint may be another cluster, which must not get the token of the old one.

@@ -15,7 +15,7 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** What the commands that speak to coordinators share. Every one of their requests may be sent twice. */
+/** Helpers for the commands that call the coordinators. All their requests are idempotent. */
 final class Coordinators {
     private static final String OPTION = "--coordinator";
 
@@ -37,12 +37,12 @@ final class Coordinators {
         return root.coordinators(named).ask(Call.get(path));
     }
 
-    /** Asks and shows the answer to an order that is not given. */
+    /** Sends a GET request, as for a dry run, and prints the response. */
     int get(Session root, String path) throws InterruptedException {
         return show(root, JsonValue.of(ask(root, path)));
     }
 
-    /** Posts and shows what was done. */
+    /** Sends a POST request and prints the response. */
     int post(Session root, String path, String body) throws InterruptedException {
         Map<String, String> headers = Map.of("Content-Type", "application/json");
         JsonValue done = JsonValue.of(root.coordinators(named)
@@ -62,7 +62,7 @@ final class Coordinators {
         return ExitCode.OK.number();
     }
 
-    /** A name that may stand in a path as it is. */
+    /** Validates a store name, so that it is safe in a URL path without escaping. */
     static String name(String text) {
         if (!text.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}")) {
             throw new CliException(ExitCode.USAGE, "'" + text + "' is not the name of a store, such as store-1");

@@ -5,7 +5,7 @@ import dev.ashlar.cli.Session;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar decommission}: replicas leave a store for good. */
+/** {@code ashlar decommission}: permanently moves all replicas off a store. */
 public final class DecommissionCommand implements Command {
     private static final StoreOrder ORDER = new StoreOrder("decommission", "replicas", "replica");
 

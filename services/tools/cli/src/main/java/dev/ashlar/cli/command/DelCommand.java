@@ -16,7 +16,7 @@ import dev.ashlar.client.http.Paths;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar del}: deletes one key, or all that begin alike. */
+/** {@code ashlar del}: deletes one key, or all keys with a prefix. */
 public final class DelCommand implements Command {
     @Override
     public Syntax syntax() {

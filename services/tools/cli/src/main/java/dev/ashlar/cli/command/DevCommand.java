@@ -20,7 +20,7 @@ import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.launch.Service;
 
-/** {@code ashlar dev}: a cluster on this machine. */
+/** {@code ashlar dev}: runs a development cluster on this machine. */
 public final class DevCommand implements Command {
     private Session root;
     private int stores;

@@ -19,7 +19,7 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar diff}: the values that an import would change. */
+/** {@code ashlar diff}: shows the values that an import would change. */
 public final class DiffCommand implements Command {
     /** Number of differences that are printed with the same column widths. */
     private static final int ROWS_MAX = 1_000;

@@ -5,7 +5,7 @@ import dev.ashlar.cli.Session;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar drain}: leaderships leave a store and do not come back. */
+/** {@code ashlar drain}: moves all leaderships off a store, until it is undrained or restarts. */
 public final class DrainCommand implements Command {
     private static final StoreOrder ORDER = new StoreOrder("drain", "leaders", "leadership");
 

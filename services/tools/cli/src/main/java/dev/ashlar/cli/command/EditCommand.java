@@ -20,7 +20,7 @@ import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar edit}: a value in an editor, written back only when nobody else has changed it meanwhile. */
+/** {@code ashlar edit}: opens a value in an editor, and writes it back unless the key has changed meanwhile. */
 public final class EditCommand implements Command {
     @Override
     public Syntax syntax() {
@@ -86,7 +86,10 @@ public final class EditCommand implements Command {
         }
     }
 
-    /** What the editor left. Editors end a file with a line break: one that the value did not have is taken off. */
+    /**
+     * Runs the editor and returns the edited value. A final newline is removed unless the original had one, since
+     * editors add it.
+     */
     private static byte[] edited(Session root, Path file, byte[] old) throws IOException, InterruptedException {
         String editor = root.terminal().variable("VISUAL", root.terminal().variable("EDITOR", "vi"));
         ProcessBuilder process =

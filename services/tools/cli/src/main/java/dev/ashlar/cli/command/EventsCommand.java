@@ -23,8 +23,8 @@ import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
 /**
- * {@code ashlar events}: what the coordinator did and saw, and why. Following asks every second for what came after the
- * last event, so it survives a change of the coordinators' leader.
+ * {@code ashlar events}: prints the coordinators' event journal. With {@code --follow} it polls every second for newer
+ * events, so it survives a change of the coordinators' leader.
  */
 public final class EventsCommand implements Command {
     private static final long FOLLOW_PAUSE_MS = 1_000;
@@ -77,7 +77,7 @@ public final class EventsCommand implements Command {
             root.terminal().endWithReader();
         }
         while (true) {
-            show(news(coordinators));
+            show(newEvents(coordinators));
             if (!follow) {
                 return ExitCode.OK.number();
             }
@@ -86,8 +86,8 @@ public final class EventsCommand implements Command {
         }
     }
 
-    /** Every event after the last one that was taken: page by page, up to the newest. */
-    private List<JsonValue> news(ApiClient coordinators) throws InterruptedException {
+    /** Fetches all events after the last one seen, page by page. */
+    private List<JsonValue> newEvents(ApiClient coordinators) throws InterruptedException {
         List<JsonValue> events = new ArrayList<>();
         while (true) {
             JsonValue page = ask(coordinators, Map.of("after", Long.toString(after)));

@@ -23,7 +23,7 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar export}: keys as lines of JSON that a person can read and change. */
+/** {@code ashlar export}: prints keys as JSON lines that a person can read and edit. */
 public final class ExportCommand implements Command {
     private boolean started;
 
@@ -70,7 +70,7 @@ public final class ExportCommand implements Command {
         try {
             count = export(pages, root);
         } catch (AshlarException failed) {
-            // Lines have no end marker, so without this one an import could take the first pages for the whole.
+            // JSON lines have no end marker, so mark the failure: an import must not accept a partial export.
             if (started) {
                 out.println(JsonValue.line(Map.of("export_failed", failed.code())));
             }
@@ -107,7 +107,7 @@ public final class ExportCommand implements Command {
         return count;
     }
 
-    /** The whole backup is verified before the first line, so that an import never takes keys of a damaged one. */
+    /** Exports keys from a backup. It is verified in full first, so that keys of a damaged backup are never printed. */
     private int fromBackup(Session root, Given given, String prefix) {
         PrintStream out = root.terminal().out();
         PrintStream err = root.terminal().err();
@@ -140,7 +140,7 @@ public final class ExportCommand implements Command {
         }
     }
 
-    /** @param ttlMs 0 for a key that does not expire */
+    /** Formats one key as a JSON line. {@code ttlMs} is 0 for a key that does not expire. */
     private static String line(String key, byte[] value, String contentType, long ttlMs) {
         String text = ValuePreview.text(value);
         return JsonValue.line(JsonValue.object(

@@ -5,7 +5,7 @@ import dev.ashlar.cli.Session;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar finalize}: the end of an upgrade; there is no way back to the older version after it. */
+/** {@code ashlar finalize}: completes an upgrade, after which a rollback to the older version is impossible. */
 public final class FinalizeCommand implements Command {
     private Session root;
     private Coordinators coordinators;

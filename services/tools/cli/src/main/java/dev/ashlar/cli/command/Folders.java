@@ -11,8 +11,8 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
 
 /**
- * One level of keys with slashes: keys themselves, and once for all keys that go on after a slash, their common
- * beginning. What stands below such a folder is skipped by starting again behind it, so a large one costs one page.
+ * Lists one level of the key hierarchy, like a directory: the keys directly under a prefix, and one folder for each
+ * group of keys that continue after a slash. The scan skips past each folder, so a large one costs only one page.
  */
 final class Folders {
     private static final int PAGE_KEYS = 200;
@@ -54,7 +54,7 @@ final class Folders {
 
     private void page() throws InterruptedException {
         if (!folder.isEmpty()) {
-            // '0' follows '/', so this is behind every key of the folder.
+            // '0' follows '/' in ASCII, so this sorts after every key in the folder.
             query.put("from", folder.substring(0, folder.length() - 1) + "0");
             query.remove("cursor");
         }

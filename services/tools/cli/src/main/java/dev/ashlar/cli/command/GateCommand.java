@@ -16,7 +16,7 @@ import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar gate}: may an ordinal be restarted now. */
+/** {@code ashlar gate}: checks whether a store or coordinator can safely restart now. */
 public final class GateCommand implements Command {
     private Session root;
     private Coordinators coordinators;
@@ -43,13 +43,13 @@ public final class GateCommand implements Command {
         Map<String, String> query = new LinkedHashMap<>();
         query.put("statefulset", name.substring(0, dash));
         query.put("ordinal", name.substring(dash + 1));
-        JsonValue answer = JsonValue.of(coordinators.ask(root, "/v1/gate" + Paths.query(query)));
-        String verdict = answer.path("verdict").asText();
+        JsonValue response = JsonValue.of(coordinators.ask(root, "/v1/gate" + Paths.query(query)));
+        String verdict = response.path("verdict").asText();
         if (root.output() == OutputFormat.json) {
-            root.terminal().out().println(answer);
+            root.terminal().out().println(response);
         } else {
             root.terminal().out().println(verdict);
-            for (String reason : ClusterJson.texts(answer.path("reasons"))) {
+            for (String reason : ClusterJson.texts(response.path("reasons"))) {
                 root.terminal().out().println("  " + ValuePreview.printable(reason));
             }
         }

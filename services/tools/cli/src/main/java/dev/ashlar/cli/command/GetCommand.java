@@ -19,7 +19,7 @@ import dev.ashlar.client.http.Problem;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar get}: the bytes of one key on standard output, nothing else. */
+/** {@code ashlar get}: writes the raw value of one key to standard output. */
 public final class GetCommand implements Command {
     @Override
     public Syntax syntax() {
@@ -53,31 +53,31 @@ public final class GetCommand implements Command {
     @Override
     public int run(Session root, Given given) throws InterruptedException {
         String key = given.text("KEY");
-        Answer answer = root.stores().send(Call.get(Paths.key(key) + Paths.query(consistency(given))));
-        if (Problem.isNotFound(answer)) {
+        Answer response = root.stores().send(Call.get(Paths.key(key) + Paths.query(consistency(given))));
+        if (Problem.isNotFound(response)) {
             throw new CliException(ExitCode.NO, "not_found: there is no such key.");
         }
-        if (!answer.ok()) {
-            throw Problem.of(answer);
+        if (!response.ok()) {
+            throw Problem.of(response);
         }
-        String left = answer.header("Ashlar-Expires-In-Ms");
+        String left = response.header("Ashlar-Expires-In-Ms");
         Long leftMs = left.matches("\\d{1,18}") ? Long.valueOf(left) : null;
         if (root.output() == OutputFormat.json) {
             root.terminal()
                     .out()
                     .println(JsonValue.line(JsonValue.object(
                             "key", key,
-                            "value", Base64.getEncoder().encodeToString(answer.body()),
-                            "text", ValuePreview.text(answer.body()),
-                            "revision", answer.revision(),
-                            "content_type", answer.header("Content-Type"),
+                            "value", Base64.getEncoder().encodeToString(response.body()),
+                            "text", ValuePreview.text(response.body()),
+                            "revision", response.revision(),
+                            "content_type", response.header("Content-Type"),
                             "expires_in_ms", leftMs)));
         } else if (given.has("--revision")) {
-            root.terminal().out().println(answer.revision());
+            root.terminal().out().println(response.revision());
         } else if (given.has("--ttl")) {
             root.terminal().out().println(leftMs == null ? "none" : Arguments.seconds(leftMs));
         } else {
-            root.terminal().out().write(answer.body(), 0, answer.body().length);
+            root.terminal().out().write(response.body(), 0, response.body().length);
             if (root.terminal().interactive() && !given.has("--value-only")) {
                 root.terminal().out().println();
             }

@@ -21,7 +21,7 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar history}: the earlier values of a key. */
+/** {@code ashlar history}: shows the earlier values of a key. */
 public final class HistoryCommand implements Command {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ssXXX").withZone(ZoneId.systemDefault());

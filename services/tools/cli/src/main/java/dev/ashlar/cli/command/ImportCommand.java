@@ -41,11 +41,11 @@ public final class ImportCommand implements Command {
     private boolean dryRun;
     private boolean ifAbsent;
     private boolean skip;
-    /** Number of keys of the input that have the prefix even without {@code --prefix}. */
+    /** Number of input keys that already begin with {@code --prefix}, and so would get it twice. */
     private long prefixedTwice;
 
     private long plannedWrites;
-    /** Null until writing begins. */
+    /** The batch writer; null until writing begins. */
     private ImportWriter writer;
 
     @Override
@@ -134,7 +134,7 @@ public final class ImportCommand implements Command {
         }
     }
 
-    /** Reads the whole input once, before anything is sent. */
+    /** Validates the whole input, before any request is sent. */
     private void validate(ImportSource source, boolean allowsEmpty) throws IOException, InterruptedException {
         Items items = source.read(item -> {
             if (prune || dryRun) {
@@ -173,7 +173,7 @@ public final class ImportCommand implements Command {
             plannedWrites++;
         }
         if (dryRun) {
-            // No values: a dry run often goes to the log of a CI job.
+            // Print no values, since the output of a dry run often ends up in a CI log.
             Change shown = input == null ? Change.DELETE : cluster == null ? Change.CREATE : Change.REPLACE;
             String word = shown.name().toLowerCase(Locale.ROOT);
             print(JsonValue.object("key", key, "change", word), word + " " + ValuePreview.printable(key));

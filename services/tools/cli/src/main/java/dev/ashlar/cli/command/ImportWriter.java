@@ -13,7 +13,7 @@ import dev.ashlar.cli.bulk.BulkItem;
 import dev.ashlar.cli.output.Counted;
 import dev.ashlar.cli.output.ValuePreview;
 
-/** Sends the items of an import in batches, and tracks how far it has got. A refusal ends the import. */
+/** Sends the items of an import in batches, and tracks the progress. A refused item ends the import. */
 final class ImportWriter {
     private static final int EXISTING_NAMED_MAX = 20;
 
@@ -27,7 +27,7 @@ final class ImportWriter {
     private long existing;
     private String lastPlace = "";
 
-    /** @param ifAbsent whether existing keys stay as they are */
+    /** Creates a writer. With {@code ifAbsent}, existing keys are not overwritten. */
     ImportWriter(BatchSender sender, boolean ifAbsent, PrintStream err) {
         this.sender = sender;
         this.ifAbsent = ifAbsent;
@@ -85,13 +85,13 @@ final class ImportWriter {
         }
     }
 
-    /** A sentence for an import whose last request has an unknown outcome. */
+    /** Describes the progress of an import whose last request has an unknown outcome, for the error message. */
     String interrupted() {
         return Counted.of(written, "key") + (written == 1 ? " was" : " were") + " written for certain"
                 + (written == 0 ? "" : ", to " + lastPlace) + ", and later ones may have been. Run the import again.";
     }
 
-    /** A sentence on what is known to be written. */
+    /** Describes how many keys were written, for an error message. */
     String progress() {
         return written == 0
                 ? "Nothing was written."

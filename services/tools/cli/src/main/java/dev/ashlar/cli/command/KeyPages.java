@@ -9,26 +9,26 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.common.Limits;
 
-/** The pages of a list of keys, each as large as the server gives it: 10,000 items or 4 MiB. */
+/** Iterates over a key listing in pages of the server's maximum size: 10,000 items or 4 MiB. */
 final class KeyPages {
     private final ApiClient stores;
     private final Map<String, String> query;
     private long left;
     private boolean hasOmitted;
 
-    /** @param limit of all pages together, or null */
+    /** Prepares a listing. {@code limit} is the maximum total number of keys, or null for all. */
     KeyPages(ApiClient stores, Map<String, String> query, Long limit) {
         this.stores = stores;
         this.query = new LinkedHashMap<>(query);
         this.left = limit == null ? Long.MAX_VALUE : limit;
     }
 
-    /** Whether the server has passed over keys that only etcd's API can write. */
+    /** Whether the server has omitted keys that only etcd's API can write, such as binary keys. */
     boolean hasOmitted() {
         return hasOmitted;
     }
 
-    /** The next items; none at the end. */
+    /** Fetches the next page of items. The result is empty at the end of the listing. */
     JsonValue next() throws InterruptedException {
         JsonValue items = JsonValue.NOTHING;
         while (items.size() == 0 && left > 0) {

@@ -20,7 +20,7 @@ import dev.ashlar.common.query.Sizes;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar keyspace}: the keyspaces of etcd's API. */
+/** {@code ashlar keyspace}: lists, creates, compacts and deletes keyspaces. */
 public final class KeyspaceCommand implements Command {
     private static final String PATH = "/v1/keyspaces";
     private static final List<String> LIMITS = List.of("quota_bytes", "requests_per_s");
@@ -69,7 +69,7 @@ public final class KeyspaceCommand implements Command {
         return ExitCode.OK.number();
     }
 
-    /** The API replaces both limits, so a limit that is not given is read first. */
+    /** Creates or updates a keyspace. The API sets the quota and the rate together, so an omitted one is read first. */
     private static void create(Session session, String name, Given given) throws InterruptedException {
         Map<String, String> query = new TreeMap<>();
         if (given.has("--quota")) {

@@ -15,10 +15,10 @@ import dev.ashlar.client.http.Utf8;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
- * The lock of {@code ashlar -k NAME lock}. A keyspace has no {@code /v1/locks}, so this class uses the client's recipe, and gives
- * the JSON and the errors of that route.
+ * Implements {@code ashlar lock} in a keyspace. Keyspaces have no {@code /v1/locks}, so this class uses the Java
+ * client's lease-based lock, and imitates the JSON and the errors of that route.
  *
- * @param client keeps no connection, and so needs no closing
+ * @param client keeps no connection open, and so need not be closed
  */
 record KeyspaceLock(AshlarClient client, String name) {
     JsonValue holder() {
@@ -49,7 +49,9 @@ record KeyspaceLock(AshlarClient client, String name) {
                 0);
     }
 
-    /** Only a handle can release a lock, and the owner gets one by acquiring the lock again. */
+    /**
+     * Releases the owner's lock. That needs a {@link HeldLock} handle, which is obtained by acquiring the lock again.
+     */
     void release(String owner) {
         LockHolder holder = client.lockHolder(name).orElseThrow(KeyspaceLock::free);
         if (!holder.owner().equals(owner)) {

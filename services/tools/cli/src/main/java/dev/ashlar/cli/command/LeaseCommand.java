@@ -21,7 +21,7 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar lease}: the leases of a keyspace. */
+/** {@code ashlar lease}: grants, renews, reads and revokes the leases of a keyspace. */
 public final class LeaseCommand implements Command {
     @Override
     public Syntax syntax() {

@@ -31,7 +31,7 @@ import dev.ashlar.common.syntax.Syntax;
  * {@code ashlar lock}: acquires, renews or releases a lock, says who holds it, or runs a command while it is held.
  */
 public final class LockCommand implements Command {
-    /** Leaves time for other stores after a frozen one. */
+    /** Minimum timeout of a lock request, long enough to try other stores after an unresponsive one. */
     private static final long CALL_MS_MIN = 5_000;
 
     private Session root;
@@ -42,7 +42,7 @@ public final class LockCommand implements Command {
     private long ttlMs;
     private String wait;
     private boolean release;
-    private boolean asks;
+    private boolean showsHolder;
 
     @Override
     public Syntax syntax() {
@@ -88,12 +88,12 @@ public final class LockCommand implements Command {
         ttlMs = Durations.ms("--ttl", ttl);
         wait = given.text("--wait");
         release = given.has("--release");
-        asks = given.has("--who");
-        if (asks) {
+        showsHolder = given.has("--who");
+        if (showsHolder) {
             if (release || owner != null || !command.isEmpty()) {
                 throw new CliException(ExitCode.USAGE, "--who stands alone");
             }
-            return tellHolder();
+            return printHolder();
         }
         if (release && !command.isEmpty()) {
             throw new CliException(ExitCode.USAGE, "--release takes no command");
@@ -113,14 +113,14 @@ public final class LockCommand implements Command {
             return ExitCode.OK.number();
         }
         JsonValue held = acquire(who);
-        return command.isEmpty() ? tell(held) : run(who);
+        return command.isEmpty() ? printAcquired(held) : run(who);
     }
 
     private Optional<KeyspaceLock> inKeyspace() {
         return root.namedKeyspace().map(_ -> new KeyspaceLock(root.client(), name));
     }
 
-    private Integer tell(JsonValue held) {
+    private Integer printAcquired(JsonValue held) {
         PrintStream out = root.terminal().out();
         out.println(
                 root.output() == OutputFormat.json
@@ -131,7 +131,7 @@ public final class LockCommand implements Command {
         return ExitCode.OK.number();
     }
 
-    private Integer tellHolder() throws InterruptedException {
+    private Integer printHolder() throws InterruptedException {
         Optional<KeyspaceLock> keyed = inKeyspace();
         JsonValue holder = keyed.isPresent()
                 ? keyed.get().holder()
@@ -171,7 +171,7 @@ public final class LockCommand implements Command {
             return;
         }
         Answer response = root.stores().send(new LockRequests(name, who, ttl).release());
-        // When nobody holds it after a try without a response, it was that try which released it.
+        // If an earlier attempt got no response and the lock is now free, that attempt released it.
         if (!response.ok() && !response.perhapsDone()) {
             throw Problem.of(response);
         }
@@ -181,7 +181,7 @@ public final class LockCommand implements Command {
         Duration time = Duration.ofMillis(ttlMs);
         // A short timeout, so that a release without a response does not hold up the exit.
         try (AshlarClient client = root.client(Math.min(Math.max(ttlMs / 6, CALL_MS_MIN), root.timeoutMs()))) {
-            // The same owner gets the lock again, with its whole TTL.
+            // Acquiring the lock again as the same owner returns a handle and renews the full TTL.
             HeldLock lock = client.lock(name, who, time, Duration.ZERO)
                     .orElseThrow(() ->
                             new CliException(ExitCode.REFUSED, "the lock was lost before the command could begin"));
@@ -191,7 +191,10 @@ public final class LockCommand implements Command {
         }
     }
 
-    /** Names person, machine and process. Containers share all three, and the same owner would get the same lock. */
+    /**
+     * Generates a unique owner name from the user, host and pid, plus a UUID. Containers can share the first three, and
+     * processes with the same owner would all get the lock.
+     */
     private static String ownerOfThisRun() {
         return System.getProperty("user.name") + "@" + host() + "/"
                 + ProcessHandle.current().pid() + "/" + UUID.randomUUID();

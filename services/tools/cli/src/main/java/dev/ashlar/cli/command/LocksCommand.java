@@ -15,7 +15,7 @@ import dev.ashlar.client.http.Paths;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar locks}: who holds which lock. */
+/** {@code ashlar locks}: lists the held locks and their owners. */
 public final class LocksCommand implements Command {
     @Override
     public Syntax syntax() {

@@ -18,7 +18,7 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar ls}: keys in order, page by page, so that memory is bounded by a page. */
+/** {@code ashlar ls}: lists keys in order, holding only one page in memory at a time. */
 public final class LsCommand implements Command {
     private Table table;
     private Session root;
@@ -113,7 +113,7 @@ public final class LsCommand implements Command {
         return count ? counted(found) : ExitCode.OK.number();
     }
 
-    /** The value of an item; empty when it is no text. */
+    /** Returns an item's value as a string; empty if it is not valid UTF-8. */
     private static String text(JsonValue item) {
         String text =
                 ValuePreview.text(Base64.getDecoder().decode(item.path("value").asText()));

@@ -27,7 +27,7 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar migrate}: a running etcd into an empty keyspace. */
+/** {@code ashlar migrate}: copies a running etcd into an empty keyspace. */
 public final class MigrateCommand implements Command {
     @Override
     public Syntax syntax() {

@@ -133,7 +133,7 @@ public final class PutCommand implements Command {
         }
     }
 
-    /** Reads at most one byte more than is permitted, however long the input is. */
+    /** Reads a value, and fails as soon as it exceeds the size limit, however long the input is. */
     private static byte[] bounded(InputStream in) throws IOException {
         byte[] bytes = in.readNBytes(Limits.VALUE_BYTES_MAX + 1);
         if (bytes.length > Limits.VALUE_BYTES_MAX) {

@@ -17,11 +17,11 @@ import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.launch.Service;
 
 /**
- * {@code ashlar recover}: a backup made from an archive, or from the disks that a lost quorum has left. Runs the store's
- * program, which has the state machine.
+ * {@code ashlar recover}: builds a backup from an archive, or from the disks that remain after a loss of quorum. It
+ * runs the store's executable, which contains the state machine.
  */
 public final class RecoverCommand implements Command {
-    /** Time for the store's program to delete its temporary files. */
+    /** Seconds that the recovery process gets after SIGTERM to delete its temporary files. */
     private static final long STOP_S = 20;
 
     @Override
@@ -55,7 +55,7 @@ public final class RecoverCommand implements Command {
         }
     }
 
-    /** Passes SIGTERM on, which reaches only this process, unlike Ctrl-C. */
+    /** Forwards SIGTERM to the recovery process. Unlike Ctrl-C, that signal reaches only this process. */
     private static void stop(Process store) {
         store.destroy();
         try {

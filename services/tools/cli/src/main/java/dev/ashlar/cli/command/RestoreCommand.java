@@ -31,11 +31,11 @@ import dev.ashlar.common.error.MessageStream;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar restore}: a backup into an empty cluster, or one keyspace of it into a running one. */
+/** {@code ashlar restore}: restores a backup into an empty cluster, or one of its keyspaces into a running cluster. */
 public final class RestoreCommand implements Command {
     private static final String ONLY = "--only-keyspace";
     private static final List<String> CONNECTION = List.of("--endpoint", "--context", "--token-file", "--cacert");
-    /** A stalled write gets its timeout after 10 s, so the usual 15 s would leave no room for a retry. */
+    /** Default of {@code --timeout}. A stalled write times out after 10 s, so the usual 15 s leave no time to retry. */
     private static final long TIMEOUT_MS = 60_000;
 
     @Override
@@ -135,7 +135,7 @@ public final class RestoreCommand implements Command {
         }
     }
 
-    /** {@code NAME:PASSWORD} of one of etcd's users. */
+    /** Returns the etcd login as {@code NAME:PASSWORD}, from {@code --user} and {@code ETCDCTL_PASSWORD}. */
     private static Optional<String> user(Session session, Given given) {
         if (!given.has("--user")) {
             return Optional.empty();

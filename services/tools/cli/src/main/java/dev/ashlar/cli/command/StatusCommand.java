@@ -21,7 +21,7 @@ import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar status}: who is where, and is all well. */
+/** {@code ashlar status}: shows the shards, stores and coordinators, and the cluster's health. */
 public final class StatusCommand implements Command {
     private Session root;
     private boolean check;
@@ -59,13 +59,13 @@ public final class StatusCommand implements Command {
                     .run(frames == null ? Long.MAX_VALUE : frames)
                     .number();
         }
-        Answer answer = root.stores().ask(Call.get("/v1/cluster?live=true"));
-        ClusterView view = ClusterJson.view(JsonValue.of(answer));
+        Answer response = root.stores().ask(Call.get("/v1/cluster?live=true"));
+        ClusterView view = ClusterJson.view(JsonValue.of(response));
         boolean json = root.output() == OutputFormat.json;
-        JsonValue keyspaces = json && !check ? JsonValue.NOTHING : keyspaces(answer.from());
+        JsonValue keyspaces = json && !check ? JsonValue.NOTHING : keyspaces(response.from());
         List<String> keyspaceProblems = KeyspaceLine.problems(keyspaces);
         if (json) {
-            root.terminal().out().println(JsonValue.of(answer));
+            root.terminal().out().println(JsonValue.of(response));
             keyspaceProblems.forEach(
                     problem -> root.terminal().err().println("ashlar: " + ValuePreview.printable(problem)));
         } else {
@@ -83,11 +83,11 @@ public final class StatusCommand implements Command {
         }
     }
 
-    /** The list of keyspaces; nothing from a server that cannot provide it now, or to this caller. */
+    /** Fetches the list of keyspaces. Returns {@link JsonValue#NOTHING} if the request fails or is forbidden. */
     private JsonValue keyspaces(URI server) throws InterruptedException {
         try {
-            Answer answer = root.stores().once(server, Call.get("/v1/keyspaces"));
-            return answer.ok() ? JsonValue.of(answer) : JsonValue.NOTHING;
+            Answer response = root.stores().once(server, Call.get("/v1/keyspaces"));
+            return response.ok() ? JsonValue.of(response) : JsonValue.NOTHING;
         } catch (IOException silent) {
             return JsonValue.NOTHING;
         }

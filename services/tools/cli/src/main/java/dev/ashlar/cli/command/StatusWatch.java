@@ -27,14 +27,14 @@ import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.StoreInfo;
 
 /**
- * {@code ashlar status --watch}: asks every second, and outlasts servers that restart. A terminal is redrawn in place.
- * Any other output gets a frame when more than the figures has changed, or after {@link #REPEAT_NANOS}; a line
- * {@value #END_OF_FRAME} ends each frame.
+ * {@code ashlar status --watch}: polls the cluster every second, and survives server restarts. A terminal is redrawn in
+ * place. Other output gets a new frame when something besides the metrics has changed, or after {@link #REPEAT_NANOS};
+ * a line {@value #END_OF_FRAME} ends each frame.
  */
 final class StatusWatch {
     private static final String END_OF_FRAME = "---";
     private static final long PAUSE_MS = 1_000;
-    /** Longer than a store waits for the leading coordinator before it responds with its own view. */
+    /** Request timeout. It exceeds the time that a store waits for the coordinator leader before using its own view. */
     private static final long TIMEOUT_MS = 3_000;
 
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -43,7 +43,7 @@ final class StatusWatch {
     private final Session session;
     private final Terminal terminal;
     private final boolean redraws;
-    /** The servers to ask, in this order. */
+    /** The servers to poll, in order of preference. */
     private List<URI> servers;
 
     private boolean responded;
@@ -62,7 +62,7 @@ final class StatusWatch {
     ExitCode run(long frames) throws InterruptedException {
         terminal.endWithReader();
         while (true) {
-            look(frames == 1);
+            poll(frames == 1);
             terminal.out().flush();
             terminal.endUnread();
             if (shown >= frames) {
@@ -72,14 +72,14 @@ final class StatusWatch {
         }
     }
 
-    private void look(boolean once) throws InterruptedException {
+    private void poll(boolean once) throws InterruptedException {
         boolean json = session.output() == OutputFormat.json;
         try (ApiClient client = session.servers(servers, TIMEOUT_MS)) {
-            Answer answer = client.ask(Call.get("/v1/cluster?timeline=true"));
-            JsonValue body = JsonValue.of(answer);
+            Answer response = client.ask(Call.get("/v1/cluster?timeline=true"));
+            JsonValue body = JsonValue.of(response);
             ClusterView view = ClusterJson.view(body);
             responded = true;
-            servers = nextServers(view, answer.from());
+            servers = nextServers(view, response.from());
             if (json) {
                 terminal.out().println(body);
                 shown++;
@@ -87,7 +87,7 @@ final class StatusWatch {
                 show(LiveFrame.of(view, Instant.now(), ZoneId.systemDefault(), terminal), once);
             }
         } catch (AshlarException failed) {
-            if (!mayPass(failed)) {
+            if (!isTemporary(failed)) {
                 throw failed;
             }
             responded = false;
@@ -100,7 +100,10 @@ final class StatusWatch {
         }
     }
 
-    /** Stays with a server that has the leading coordinator's view, and otherwise goes on to the next one. */
+    /**
+     * Orders the servers for the next poll. The last server stays first if it returned the coordinator leader's view;
+     * otherwise the next one is tried.
+     */
     private List<URI> nextServers(ClusterView view, URI last) {
         List<URI> all = new ArrayList<>(
                 Stream.concat(session.endpoints().stream(), alternatives(view, session.endpoints()).stream())
@@ -110,16 +113,16 @@ final class StatusWatch {
         return all;
     }
 
-    /** Whether a later request may succeed as it is: not so with a wrong token or an unknown CA. */
-    private static boolean mayPass(AshlarException failed) {
+    /** Whether an error is temporary. A wrong token or an untrusted CA is not. */
+    private static boolean isTemporary(AshlarException failed) {
         return failed instanceof UnreachableException nobody
                 ? !nobody.untrusted()
                 : failed.status() == 429 || failed.status() >= 500;
     }
 
     /**
-     * The other processes of the cluster, to be asked while the named ones restart. None unless an endpoint is an
-     * address that the cluster itself names: behind a Service or a forwarded port, its addresses lead nowhere.
+     * Returns the cluster's advertised addresses, as fallbacks while the configured endpoints restart. Empty unless an
+     * endpoint is itself an advertised address: behind a Service or a port forward, the others are unreachable.
      */
     private static List<URI> alternatives(ClusterView view, List<URI> endpoints) {
         List<String> addresses = Stream.concat(
@@ -153,8 +156,8 @@ final class StatusWatch {
     }
 
     /**
-     * Each line goes to its row, without wrapping, so a small window cuts the frame and does not scroll. The terminal is
-     * left as it was after each frame, which lets Ctrl-C end the command at any time.
+     * Renders a frame with ANSI cursor positioning and line wrapping off, so a small window clips it instead of
+     * scrolling. Terminal modes are restored after each frame, so Ctrl-C is safe at any time.
      */
     private String screen(List<String> lines) {
         StringBuilder screen = new StringBuilder(shown == 0 ? CSI + "2J" : "").append(CSI + "?7l");

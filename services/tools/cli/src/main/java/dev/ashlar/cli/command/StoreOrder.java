@@ -12,11 +12,11 @@ import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
 /**
- * Order to a store that takes its time, and the wait for its end.
+ * A long-running operation on a store, such as a drain, which the command can wait for.
  *
- * @param path last part of the order's address
- * @param field number in the cluster's view that is 0 when the order is carried out
- * @param left what that number counts
+ * @param path the last segment of the operation's URL
+ * @param field the store's counter in {@code GET /v1/cluster} that reaches 0 when the operation is done
+ * @param left the noun for what the counter counts, for messages
  */
 record StoreOrder(String path, String field, String left) {
     private static final String WAIT = "--wait";

@@ -10,7 +10,7 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar transfer}: another replica shall lead a shard. */
+/** {@code ashlar transfer}: transfers a shard's leadership to another store. */
 public final class TransferCommand implements Command {
     private Session root;
     private Coordinators coordinators;

@@ -24,7 +24,7 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar txn}: several steps on keys of one shard, all or none. */
+/** {@code ashlar txn}: runs an atomic transaction on keys of one shard. */
 public final class TxnCommand implements Command {
     private Session root;
     private String source;
@@ -88,8 +88,8 @@ public final class TxnCommand implements Command {
         if (fence != null) {
             headers.put("Ashlar-Fencing", fence);
         }
-        Answer answer = root.stores().ask(new Call("POST", "/v1/txn", headers, Optional.of(body())));
-        JsonValue done = JsonValue.of(answer);
+        Answer response = root.stores().ask(new Call("POST", "/v1/txn", headers, Optional.of(body())));
+        JsonValue done = JsonValue.of(response);
         boolean succeeded = done.path("succeeded").asBoolean();
         if (root.output() == OutputFormat.json) {
             root.terminal().out().println(done);

@@ -5,7 +5,7 @@ import dev.ashlar.cli.Session;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar undrain}: a store serves again as any other. */
+/** {@code ashlar undrain}: cancels the drain or the decommission of a store. */
 public final class UndrainCommand implements Command {
     private Session root;
     private Coordinators coordinators;

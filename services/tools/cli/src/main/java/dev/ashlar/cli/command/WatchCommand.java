@@ -20,7 +20,7 @@ import dev.ashlar.client.http.Paths;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar watch}: tells what changes, and goes on through restarts of stores. */
+/** {@code ashlar watch}: prints changes of keys, and resumes when a store restarts. */
 public final class WatchCommand implements Command {
     private Session root;
     private String prefix;
@@ -28,18 +28,18 @@ public final class WatchCommand implements Command {
     private String from;
     private boolean keysOnly;
     private long count;
-    /** Whether the user knows that no change is missed from now on. */
-    private boolean told;
+    /** Whether "watching" has been printed, which tells the user that no later change is missed. */
+    private boolean announced;
 
     private Optional<ChangeHook> hook = Optional.empty();
 
-    /** Ends the reading of an endless stream. */
-    private static final class Enough extends RuntimeException {
+    /** Thrown from the event callback to end the watch with an exit code. */
+    private static final class StopWatching extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         private final int exit;
 
-        Enough(int exit) {
+        StopWatching(int exit) {
             super("enough", null, false, false);
             this.exit = exit;
         }
@@ -107,18 +107,21 @@ public final class WatchCommand implements Command {
         try {
             stream.follow(event -> {
                 if (show(event) && count > 0 && --left[0] == 0) {
-                    throw new Enough(ExitCode.OK.number());
+                    throw new StopWatching(ExitCode.OK.number());
                 }
             });
-        } catch (Enough enough) {
-            return enough.exit;
+        } catch (StopWatching stop) {
+            return stop.exit;
         } catch (AshlarException ended) {
             throw withStatus(ended);
         }
         return ExitCode.OK.number();
     }
 
-    /** A store's last event has a code but no status. The command reports it like a response with that code. */
+    /**
+     * Adds the HTTP status to an error that arrived as a watch event, which carries only an error code. The error is
+     * then reported like an error response.
+     */
     private static AshlarException withStatus(AshlarException ended) {
         return ended.known()
                 .filter(_ -> ended.status() == 0)
@@ -127,12 +130,12 @@ public final class WatchCommand implements Command {
                 .orElse(ended);
     }
 
-    /** Whether it was a change. */
+    /** Handles one watch event, and returns whether it was a change of a key. */
     private boolean show(EventStream.Event event) {
         if (event.isChange()) {
             change(event);
-        } else if (event.name().equals("open") && !told) {
-            told = true;
+        } else if (event.name().equals("open") && !announced) {
+            announced = true;
             root.terminal()
                     .err()
                     .println("watching " + (prefix.isEmpty() ? "all keys" : ValuePreview.printable(prefix)));
@@ -172,7 +175,7 @@ public final class WatchCommand implements Command {
             exit = command.run(event, data);
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
-            throw new Enough(ExitCode.OK.number());
+            throw new StopWatching(ExitCode.OK.number());
         }
         if (exit != 0) {
             root.terminal()
@@ -180,7 +183,7 @@ public final class WatchCommand implements Command {
                     .println("ashlar: the command ended with " + exit + " at the change of "
                             + ValuePreview.printable(data.path("key").asText())
                             + "; resume after it with --from " + event.id());
-            throw new Enough(exit);
+            throw new StopWatching(exit);
         }
     }
 }

@@ -49,7 +49,9 @@ public final class Contexts {
         return contexts;
     }
 
-    /** The context of this name; the used one, or none, when the name is empty. */
+    /**
+     * Returns the named context. An empty name means the selected context, or {@link Context#NONE} if there is none.
+     */
     public Context get(String name) {
         String wanted = name.isEmpty() ? used : name;
         if (wanted.isEmpty()) {
@@ -69,7 +71,7 @@ public final class Contexts {
         return contexts;
     }
 
-    /** The name of the context that is taken when none is named, or empty. */
+    /** The name of the selected context, which commands use by default; empty if there is none. */
     public String used() {
         return used;
     }
@@ -122,7 +124,7 @@ public final class Contexts {
         }
     }
 
-    /** A value without its quotes, and without a comment behind it. */
+    /** Strips the quotes and any trailing comment from a value. */
     private static String value(String text) {
         Matcher quoted = QUOTED.matcher(text);
         return quoted.matches() ? quoted.group(2) : COMMENT.matcher(text).replaceFirst("");
@@ -148,7 +150,7 @@ public final class Contexts {
         return changed != null;
     }
 
-    /** Writes the file anew, whole or not at all. */
+    /** Replaces the file of contexts atomically. */
     public void save() {
         List<String> lines = new ArrayList<>();
         lines.add("# Clusters that `ashlar --context NAME` reaches; `ashlar context` changes this file.");

@@ -1,4 +1,2 @@
-/**
- * Clusters with names, in a file of the user: what {@code --context} chooses among, and {@code ashlar context} keeps.
- */
+/** Named clusters, saved in a per-user file. {@code ashlar context} edits them, and {@code --context} selects one. */
 package dev.ashlar.cli.context;

@@ -8,7 +8,10 @@ import java.util.List;
 
 import dev.ashlar.launch.LocalProcess;
 
-/** One process of the cluster over all its starts. Used by the supervisor's thread alone, but for {@link #process}. */
+/**
+ * A supervised store or coordinator, across its restarts. Confined to the supervisor's thread, except for
+ * {@link #process}.
+ */
 final class Child {
     private final ProcessSpec spec;
     private final LocalProcess process;
@@ -20,10 +23,10 @@ final class Child {
 
     Child(ProcessSpec spec) {
         this.spec = spec;
-        this.process = new LocalProcess(spec.name(), deaf(spec), spec.environment(), spec.log());
+        this.process = new LocalProcess(spec.name(), ignoringTerminalSignals(spec), spec.environment(), spec.log());
     }
 
-    /** Starts it, with its output appended to its log. */
+    /** Starts the process, appending its output to its log. */
     Process start() throws IOException {
         LogTail.rotate(spec.log());
         logFrom = Files.exists(spec.log()) ? Files.size(spec.log()) : 0;
@@ -34,18 +37,18 @@ final class Child {
     }
 
     /**
-     * The command in a shell that ignores Ctrl-C and a closed terminal, which reach the whole foreground group, and
-     * becomes the process by exec: what ignores a signal keeps ignoring it, and a JVM respects that. So the supervisor
-     * alone decides the order in which processes stop.
+     * Wraps the command in a shell that ignores SIGINT and SIGHUP and then execs it. A terminal sends these signals to
+     * the whole foreground process group. Ignored signals stay ignored across exec, also in a JVM, so only the
+     * supervisor decides the order in which processes stop.
      */
-    private static List<String> deaf(ProcessSpec spec) {
+    private static List<String> ignoringTerminalSignals(ProcessSpec spec) {
         List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", "trap '' INT HUP; exec \"$@\"", spec.name()));
         command.addAll(spec.command());
         return command;
     }
 
-    /** The lines of its log that say why it ended. */
-    List<String> lastWords(int lines) {
+    /** Returns the log lines that explain why the process exited. */
+    List<String> exitLogLines(int lines) {
         return LogTail.of(spec.log(), logFrom, lines);
     }
 
@@ -53,7 +56,7 @@ final class Child {
         return spec;
     }
 
-    /** The present or last process; null before the first start. */
+    /** The current or most recent OS process; null before the first start. */
     Process process() {
         return process.process();
     }
@@ -72,7 +75,7 @@ final class Child {
         return policy;
     }
 
-    /** Notes a planned stop, which does not lengthen the pause before the next start. */
+    /** Records a planned stop, which resets the restart backoff. */
     void stopped() {
         ready = false;
         policy = RestartPolicy.FRESH;

@@ -10,16 +10,19 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Whether {@code ashlar dev} serves etcd's API when nobody has asked for it. */
+/** Decides whether {@code ashlar dev} enables etcd's API when {@code --etcd} is not given. */
 public final class DefaultEtcd {
-    /** With older data, the API would store each value again, or refuse every request. */
+    /**
+     * Oldest data format for which etcd's API is enabled by default. With older data, the API would store each value
+     * twice, or refuse every request.
+     */
     private static final int FIRST_FORMAT = 4;
 
     private static final Pattern FORMAT = Pattern.compile("^format=(\\d{1,9})$", Pattern.MULTILINE);
 
     private DefaultEtcd() {}
 
-    /** Returns the options with etcd's API if the data and the ports allow it. Otherwise it says why not. */
+    /** Returns the options with etcd's API enabled if the data and the ports allow it. Otherwise prints why not. */
     public static DevOptions add(DevOptions options, boolean fresh, PrintStream out) throws IOException {
         if (options.ports().etcd(0) < PortPlan.LOWEST_PORT) {
             return options;
@@ -40,7 +43,7 @@ public final class DefaultEtcd {
         return options;
     }
 
-    /** Asks the disk of the first coordinator, whose file has the format at which the cluster is finalized. */
+    /** Whether the cluster is finalized at an older data format, according to the first coordinator's disk file. */
     private static boolean hasOlderData(Path data) throws IOException {
         Path disk = data.resolve("coordinator-0/disk");
         if (!Files.exists(disk)) {

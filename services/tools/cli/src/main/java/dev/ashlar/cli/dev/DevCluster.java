@@ -19,7 +19,10 @@ import dev.ashlar.common.disk.FileTree;
 import dev.ashlar.launch.Programs;
 import dev.ashlar.launch.Service;
 
-/** The story of one {@code ashlar dev}: check what is there, start, say what to try, stop. */
+/**
+ * One run of {@code ashlar dev}: checks the ports and existing data, starts the cluster, prints usage hints, and stops
+ * it.
+ */
 public final class DevCluster {
     private static final long SURVIVOR_SECONDS_MAX = 25;
 
@@ -33,7 +36,7 @@ public final class DevCluster {
         this.out = out;
     }
 
-    /** Runs until the JVM is asked to end (Ctrl-C, SIGTERM); all processes are gone when it does. */
+    /** Runs the cluster until Ctrl-C or SIGTERM. All its processes are stopped before the JVM exits. */
     public void run(Map<Service, List<String>> programs, boolean fresh) throws IOException, InterruptedException {
         awaitSurvivors();
         try (PortClaim _ = PortCheck.claim(options)) {
@@ -60,7 +63,10 @@ public final class DevCluster {
         }
     }
 
-    /** Stores are not ready without their declared keyspaces, so a container's readiness probe waits for them too. */
+    /**
+     * Writes a declaration file for each keyspace. Stores are not ready until their declared keyspaces exist, so a
+     * container's readiness probe waits for them too.
+     */
     private void declareKeyspaces() throws IOException {
         FileTree.delete(options.keyspacesDir());
         for (String name : options.keyspaces()) {
@@ -68,7 +74,7 @@ public final class DevCluster {
         }
     }
 
-    /** Runs while the JVM ends. A stop that was asked for is a success, whichever signal asked. */
+    /** Shutdown hook that stops the cluster and exits with 0, since a requested stop is a success for any signal. */
     private void stopAtEnd(Supervisor supervisor) {
         out.println();
         out.println("Stopping; the data stays in " + options.data());
@@ -82,7 +88,7 @@ public final class DevCluster {
         Runtime.getRuntime().halt(ExitCode.OK.number());
     }
 
-    /** Processes whose `ashlar dev` was killed have been asked to stop by its guard; they get the time to do so. */
+    /** Waits for the processes of an earlier {@code ashlar dev} that was killed. Its {@link Guard} is stopping them. */
     private void awaitSurvivors() throws IOException, InterruptedException {
         List<Survivor> survivors = directory.survivors();
         if (survivors.isEmpty()) {
@@ -115,7 +121,7 @@ public final class DevCluster {
                         .toList());
     }
 
-    /** Returns whether data of an earlier run is there to be used. */
+    /** Prepares the data directory for the requested layout. Returns whether data of an earlier run is reused. */
     private boolean useData(boolean fresh) throws IOException {
         if (fresh) {
             directory.deleteData();

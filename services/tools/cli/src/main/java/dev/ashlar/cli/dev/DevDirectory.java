@@ -22,7 +22,7 @@ import dev.ashlar.common.disk.FileTree;
 
 /**
  * The directory of one {@code ashlar dev}: data of each process, logs, {@code layout.json}, and {@code run/} with a
- * file per running process. Held by a lock, so that two of them cannot run on the same data.
+ * file per running process. A file lock prevents two runs from using the same data.
  */
 public final class DevDirectory implements Closeable {
     private static final Pattern PROCESS = Pattern.compile("(store|coordinator)-\\d+");
@@ -35,7 +35,7 @@ public final class DevDirectory implements Closeable {
         this.lockFile = lockFile;
     }
 
-    /** Opens and locks it. The lock ends with this process, however it ends. */
+    /** Opens and locks the directory. The OS releases the lock when this process exits, even after a crash. */
     @SuppressWarnings("resource")
     public static DevDirectory open(Path root) throws IOException {
         Files.createDirectories(root.resolve("logs"));
@@ -52,7 +52,7 @@ public final class DevDirectory implements Closeable {
                 return new DevDirectory(root, channel);
             }
         } catch (OverlappingFileLockException sameProcess) {
-            // Told below.
+            // Reported below, like a lock that another process holds.
         }
         channel.close();
         throw new CliException(
@@ -61,7 +61,7 @@ public final class DevDirectory implements Closeable {
                         + ". Stop it, or use other data and ports: --data DIR --port-offset N.");
     }
 
-    /** The layout that the data was made with; none when there is no data. */
+    /** Reads the layout with which the data was created; empty if there is no data. */
     public Optional<DevLayout> layout() throws IOException {
         Path file = root.resolve("layout.json");
         if (!Files.exists(file)) {
@@ -84,7 +84,7 @@ public final class DevDirectory implements Closeable {
                         + "\n");
     }
 
-    /** Deletes the data of all processes, and nothing that this class did not name itself. */
+    /** Deletes the layout file and the processes' data directories. Other files in the directory are kept. */
     public void deleteData() throws IOException {
         Files.deleteIfExists(root.resolve("layout.json"));
         try (Stream<Path> children = Files.list(root)) {
@@ -96,7 +96,7 @@ public final class DevDirectory implements Closeable {
         }
     }
 
-    /** Notes a running process, by pid and start time, so that a later run knows it again. */
+    /** Writes a pid file. It includes the start time, so that a later run can tell the process from a reused pid. */
     public void started(String name, ProcessHandle process) throws IOException {
         Files.writeString(root.resolve("run").resolve(name + ".pid"), identity(process), StandardCharsets.UTF_8);
     }
@@ -105,10 +105,10 @@ public final class DevDirectory implements Closeable {
         Files.deleteIfExists(root.resolve("run").resolve(name + ".pid"));
     }
 
-    /** A process of an earlier run that still lives. */
+    /** A store or coordinator of an earlier run that is still running. */
     public record Survivor(String name, ProcessHandle process) {}
 
-    /** Processes of an earlier run that still live: its {@code ashlar dev} was killed. */
+    /** Finds the processes that are still running because their {@code ashlar dev} was killed. */
     public List<Survivor> survivors() throws IOException {
         List<Survivor> alive = new ArrayList<>();
         try (Stream<Path> files = Files.list(root.resolve("run"))) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import dev.ashlar.cli.output.Counted;
 
 /**
- * What the data below the directory was made with: the file {@code layout.json} of an earlier run.
+ * The numbers of processes and shards with which the data was created, as saved in {@code layout.json}.
  *
  * @param shards fixed for the life of a cluster
  */
@@ -16,10 +16,10 @@ public record DevLayout(int stores, int coordinators, int shards) {
         return new DevLayout(options.stores(), options.coordinators(), options.shards());
     }
 
-    /** What a user has to know before the data is used with another layout. */
+    /** The result of comparing two layouts: notes for the user, or the reason why the data cannot be reused. */
     public record Verdict(List<String> notes, Optional<String> refusal) {}
 
-    /** Whether the data of this layout can be used with the wanted one. */
+    /** Checks whether data with this layout can be reused for the requested layout. */
     public Verdict judge(DevLayout wanted) {
         if (wanted.shards != shards) {
             return refuse(
@@ -42,7 +42,7 @@ public record DevLayout(int stores, int coordinators, int shards) {
         return new Verdict(notes, Optional.empty());
     }
 
-    /** The layout that the data has after a run with the wanted one. */
+    /** Returns the layout to save after a run with the requested one. The number of stores never shrinks. */
     public DevLayout grownTo(DevLayout wanted) {
         return new DevLayout(Math.max(stores, wanted.stores), coordinators, shards);
     }

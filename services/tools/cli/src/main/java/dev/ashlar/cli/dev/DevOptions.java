@@ -9,10 +9,10 @@ import dev.ashlar.launch.ClusterPlan;
 import dev.ashlar.launch.Service;
 
 /**
- * What {@code ashlar dev} was asked for.
+ * The options of {@code ashlar dev}.
  *
  * @param stores 1 to 10
- * @param coordinators 1 to 10; an odd number survives more
+ * @param coordinators 1 to 10; preferably an odd number, for fault tolerance
  * @param shards 1 to {@link Limits#SHARDS_MAX}; fixed once the cluster has been made
  * @param data where data, logs and process files go
  * @param etcd whether the stores serve etcd's API, too

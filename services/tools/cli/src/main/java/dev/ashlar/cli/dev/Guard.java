@@ -6,15 +6,14 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Lets no process outlive {@code ashlar dev}, even when that is killed by {@code kill -9} and can do nothing any more.
+ * Watchdog that stops the cluster's processes if {@code ashlar dev} dies, even by {@code kill -9}.
  *
- * <p>A small shell reads, from a pipe that this process alone holds open, which pids belong to it. When the pipe ends
- * without the word {@code done}, this process is gone, and the shell asks all of them to stop, repeatedly: a second
- * SIGTERM ends the wait of the safe stop. It waits in a read and
- * costs nothing.
+ * <p>A small shell script reads the pids from a pipe that only this process holds open. If the pipe closes without the
+ * line {@code done}, this process has died, and the script sends SIGTERM to all pids. It repeats the signal, since a
+ * second SIGTERM ends the wait of the safe stop. Until then it is blocked in a read and uses no CPU.
  */
 final class Guard implements Closeable {
-    /** Ctrl-C reaches the whole foreground group of the terminal; the guard must outlive it. */
+    /** The watchdog script. It ignores signals, since Ctrl-C reaches the terminal's whole foreground process group. */
     private static final String SCRIPT = """
             trap '' INT HUP TERM
             pids=' '
@@ -35,37 +34,37 @@ final class Guard implements Closeable {
             """;
 
     private final Process shell;
-    private final OutputStream words;
+    private final OutputStream pipe;
 
     Guard() throws IOException {
         shell = new ProcessBuilder("/bin/sh", "-c", SCRIPT)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        words = shell.getOutputStream();
+        pipe = shell.getOutputStream();
     }
 
     void add(long pid) {
-        say("add " + pid);
+        send("add " + pid);
     }
 
     void drop(long pid) {
-        say("drop " + pid);
+        send("drop " + pid);
     }
 
-    private synchronized void say(String line) {
+    private synchronized void send(String line) {
         try {
-            words.write((line + "\n").getBytes(StandardCharsets.US_ASCII));
-            words.flush();
+            pipe.write((line + "\n").getBytes(StandardCharsets.US_ASCII));
+            pipe.flush();
         } catch (IOException guardIsGone) {
-            // Somebody killed it. Everything works without it, but for a kill -9 of this process.
+            // The watchdog was killed. It is only needed after a kill -9 of this process, so carry on.
         }
     }
 
     @Override
     public void close() throws IOException {
-        say("done");
-        words.close();
+        send("done");
+        pipe.close();
         shell.onExit().join();
     }
 }

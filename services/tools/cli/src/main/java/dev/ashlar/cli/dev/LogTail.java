@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 
-/** The output file of a process: its last lines for a message, and a bound on what earlier runs leave behind. */
+/** Reads the last lines of a process's log for error messages, and rotates large logs. */
 final class LogTail {
     private static final int TAIL_BYTES_MAX = 64 << 10;
-    /** What both services log when a setting or a disk keeps them from starting. */
+    /** The phrase that stores and coordinators log when a setting or a disk prevents their start. */
     private static final String REASON = "does not start";
 
     private static final int REASON_LINES = 3;
@@ -20,8 +20,8 @@ final class LogTail {
     private LogTail() {}
 
     /**
-     * The lines behind a position that say why a process ended: from the last one with {@value #REASON}, or the last ones
-     * that are not empty. None when the file cannot be read.
+     * Returns the lines after offset {@code from} that explain why a process exited: those starting at the last {@value
+     * #REASON}, or else the last non-blank lines. Empty if the file cannot be read.
      */
     static List<String> of(Path log, long from, int lines) {
         try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
@@ -45,7 +45,7 @@ final class LogTail {
         }
     }
 
-    /** Before a start: a file that has grown large becomes {@code .1}, in place of an older one. */
+    /** Renames a large log to {@code NAME.1}, replacing an older one. Called before the process starts. */
     static void rotate(Path log) throws IOException {
         if (Files.exists(log) && Files.size(log) > KEPT_BYTES_MAX) {
             Files.move(log, log.resolveSibling(log.getFileName() + ".1"), StandardCopyOption.REPLACE_EXISTING);

@@ -12,16 +12,16 @@ import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.launch.Service;
 
-/** Finds ports that are taken before anything starts: a process that dies of a port says so only in its log. */
+/** Checks for ports in use before anything starts, since a process that cannot bind reports that only in its log. */
 final class PortCheck {
     private static final int OFFSET_STEP = 1000;
-    private static final int TOLD_MAX = 4;
+    private static final int LISTED_MAX = 4;
 
     private PortCheck() {}
 
     /**
-     * Claims the ports until the result is closed. If any is taken, ends with one line that names the ports, who has them,
-     * and an offset that is free.
+     * Reserves the cluster's ports until the result is closed. If any is in use, fails with a message that names the
+     * ports, their owners, and a free offset.
      */
     static PortClaim claim(DevOptions options) {
         PortClaim claim = new PortClaim(ports(options));
@@ -30,12 +30,12 @@ final class PortCheck {
             return claim;
         }
         claim.close();
-        List<String> told = new ArrayList<>();
-        for (int port : taken.subList(0, Math.min(TOLD_MAX, taken.size()))) {
-            told.add(
+        List<String> listed = new ArrayList<>();
+        for (int port : taken.subList(0, Math.min(LISTED_MAX, taken.size()))) {
+            listed.add(
                     port + PortOwner.find(port).map(owner -> " (" + owner + ")").orElse(""));
         }
-        String more = taken.size() > TOLD_MAX ? " and " + (taken.size() - TOLD_MAX) + " more" : "";
+        String more = taken.size() > LISTED_MAX ? " and " + (taken.size() - LISTED_MAX) + " more" : "";
         String advice = freeOffset(options).stream()
                 .mapToObj(free -> "--port-offset " + free + " (make run ARGS='--port-offset " + free
                         + "' and other --data for a second cluster)")
@@ -43,13 +43,13 @@ final class PortCheck {
                 .orElse("--port-offset N");
         throw new CliException(
                 ExitCode.REFUSED,
-                (taken.size() == 1 ? "port " : "ports ") + String.join(", ", told) + more
+                (taken.size() == 1 ? "port " : "ports ") + String.join(", ", listed) + more
                         + (taken.size() == 1 ? " is" : " are")
                         + " taken. Stop the processes that use them, or use other ports: " + advice
                         + ".");
     }
 
-    /** The ports of the plan on which something listens or which another run has claimed, in ascending order. */
+    /** Returns the cluster's ports that have a listener or are reserved by another run, in ascending order. */
     static List<Integer> taken(DevOptions options) {
         try (PortClaim claim = new PortClaim(ports(options))) {
             return taken(options, claim);
@@ -87,9 +87,7 @@ final class PortCheck {
         return OptionalInt.empty();
     }
 
-    /**
-     * Address reuse stays on, as in the servers: connections of an earlier run that linger in TIME_WAIT do not matter.
-     */
+    /** Whether a port can be bound. SO_REUSEADDR is on, as in the servers, so sockets in TIME_WAIT do not count. */
     private static boolean free(int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);

@@ -8,17 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The claim of one {@code ashlar dev} on its ports. Its processes listen only seconds after their start, and not at all
- * during a restart. Another {@code ashlar dev} would find the ports free then, and its stores would join this cluster.
+ * Reserves the TCP ports of one {@code ashlar dev}. Its processes take seconds to start listening, and do not listen
+ * during a restart. Another {@code ashlar dev} would then find the ports free, and its stores would join this cluster.
  *
- * <p>A claim is the UDP port of the same number. The system gives that to one process, whichever user runs it, and frees it
- * when the process ends in any way.
+ * <p>A port is reserved by binding the UDP port with the same number. The OS grants that to one process, across all
+ * users, and frees it however the process exits.
  */
 final class PortClaim implements AutoCloseable {
     private final List<DatagramSocket> sockets = new ArrayList<>();
     private final List<Integer> refused = new ArrayList<>();
 
-    /** Claims as many of the ports as possible. Of two that try at once, at least one is refused. */
+    /** Reserves as many of the ports as possible. Of two concurrent runs, at least one is refused. */
     PortClaim(List<Integer> ports) {
         for (int port : ports) {
             try {
@@ -26,7 +26,7 @@ final class PortClaim implements AutoCloseable {
             } catch (BindException claimed) {
                 refused.add(port);
             } catch (SocketException noUdp) {
-                // Some sandboxes have no UDP. The check of the listeners remains.
+                // Some sandboxes have no UDP. The check for TCP listeners still applies.
             }
         }
     }

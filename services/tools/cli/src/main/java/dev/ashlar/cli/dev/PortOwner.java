@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Who listens on a port, as far as this user may know: Linux tells by {@code /proc}, other systems by {@code lsof}. An
- * answer is a kindness, so every failure is an empty one.
+ * Finds the process that listens on a port, through {@code /proc} on Linux and {@code lsof} elsewhere. The result only
+ * improves an error message, so any failure yields an empty result.
  */
 public final class PortOwner {
     private static final int LISTEN = 0x0A;
@@ -21,11 +21,11 @@ public final class PortOwner {
 
     private PortOwner() {}
 
-    /** For example {@code java, pid 4711}. */
+    /** Describes the process that listens on a port, such as {@code java, pid 4711}. */
     public static Optional<String> find(int port) {
         try {
             return (Files.isReadable(Path.of("/proc/net/tcp")) ? byProc(port) : byLsof(port)).map(PortOwner::describe);
-        } catch (IOException | RuntimeException notToBeKnown) {
+        } catch (IOException | RuntimeException unavailable) {
             return Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -61,7 +61,8 @@ public final class PortOwner {
     }
 
     /**
-     * The inode of a line of /proc/net/tcp when it listens on the port: columns are sl, local, remote, state, …, inode.
+     * Returns the socket's inode if a line of /proc/net/tcp shows a listener on the port. The columns are sl, local,
+     * remote, state, …, inode.
      */
     static Optional<String> inode(String line, int port) {
         String[] columns = line.strip().split("\\s+", -1);
@@ -79,7 +80,7 @@ public final class PortOwner {
                     return true;
                 }
             }
-        } catch (IOException | RuntimeException anothersOrGone) {
+        } catch (IOException | RuntimeException unreadable) {
             return false;
         }
         return false;

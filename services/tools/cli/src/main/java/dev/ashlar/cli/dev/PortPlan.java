@@ -4,11 +4,12 @@ import dev.ashlar.launch.Ports;
 import dev.ashlar.launch.Service;
 
 /**
- * Which port for whom: store i has 8080+i, 9000+i, 8090+i and coordinator i has 8180+i, 9100+i, 8190+i (API,
- * management, peers), and store i may have 2379+i for etcd's API, all moved by one offset. With at most ten processes of a kind no two ranges meet.
+ * The ports of a development cluster. For the API, management and peers, store i uses 8080+i, 9000+i and 8090+i, and
+ * coordinator i uses 8180+i, 9100+i and 8190+i. Store i may use 2379+i for etcd's API. One offset shifts all ports. The
+ * ranges do not overlap with up to ten processes of each kind.
  */
 public record PortPlan(int offset) {
-    /** Processes of one kind; one more and the API ports would run into the peer ports. */
+    /** Maximum number of stores, and of coordinators. With more, the API ports would overlap the peer ports. */
     public static final int PROCESSES_PER_KIND_MAX = 10;
 
     static final int LOWEST_PORT = 1024;
@@ -16,7 +17,7 @@ public record PortPlan(int offset) {
     private static final int LOWEST = 8080;
     private static final int HIGHEST = 9100 + PROCESSES_PER_KIND_MAX - 1;
 
-    /** The offsets that keep every port within 1024..65535. */
+    /** Lowest offset that keeps the HTTP, management and peer ports at or above 1024. */
     public static final int OFFSET_MIN = LOWEST_PORT - LOWEST;
 
     public static final int OFFSET_MAX = 65535 - HIGHEST;

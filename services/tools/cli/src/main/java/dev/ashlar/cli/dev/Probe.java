@@ -18,7 +18,9 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.launch.Ports;
 
-/** Asks processes of this machine how they are; each question takes at most a second, and no answer is an answer. */
+/**
+ * Queries the health of local processes over HTTP. Each request times out after a second, which counts as not ready.
+ */
 final class Probe {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final int OK = 200;
@@ -30,32 +32,32 @@ final class Probe {
             .connectTimeout(TIMEOUT)
             .build();
 
-    /** Whether a process says that it is ready. */
+    /** Whether a process's readiness endpoint returns 200. */
     boolean ready(Ports ports) throws InterruptedException {
         return get(ports.readyUrl()).isPresent();
     }
 
     /**
-     * Shards that have a leader, as the first store that answers sees it; -1 when none answers. A cluster that asks for
-     * tokens does not say, so all of them are taken to have one: a store is ready only when it serves.
+     * Returns the number of shards with a leader, according to the first store that responds; -1 if none does. If the
+     * cluster requires tokens, all shards are assumed to have one, since a store is ready only when it serves.
      */
     int shardsWithLeader(List<String> storeUrls, int shards) throws InterruptedException {
         for (String url : storeUrls) {
-            Optional<HttpResponse<byte[]>> answer = send(url + "/v1/cluster");
-            if (answer.filter(r -> r.statusCode() == UNAUTHENTICATED).isPresent()) {
+            Optional<HttpResponse<byte[]>> response = send(url + "/v1/cluster");
+            if (response.filter(r -> r.statusCode() == UNAUTHENTICATED).isPresent()) {
                 return shards;
             }
-            if (answer.filter(r -> r.statusCode() == OK).isPresent()) {
+            if (response.filter(r -> r.statusCode() == OK).isPresent()) {
                 try {
                     ClusterView view =
-                            ClusterJson.view(JsonValue.parse(answer.get().body()));
+                            ClusterJson.view(JsonValue.parse(response.get().body()));
                     return view.shards() == null
                             ? 0
                             : (int) view.shards().stream()
                                     .filter(shard -> shard.leaderReplica() != 0)
                                     .count();
                 } catch (IOException notYet) {
-                    // Ask the next one.
+                    // Try the next store.
                 }
             }
         }
@@ -63,10 +65,10 @@ final class Probe {
     }
 
     /**
-     * Whether a ready store has these keyspaces; false while it cannot tell. With tokens it does not say, and its readiness must
-     * suffice.
+     * Whether a ready store has these keyspaces; false while that is unknown. If the cluster requires tokens, the list
+     * is unavailable and the store's readiness must suffice.
      *
-     * @throws CliException when the store will not get a keyspace, as for a reserved name or data of an older format
+     * @throws CliException if a keyspace cannot be created, as with a reserved name or data of an older format
      */
     boolean hasKeyspaces(String storeUrl, List<String> names) throws InterruptedException {
         if (names.isEmpty()) {

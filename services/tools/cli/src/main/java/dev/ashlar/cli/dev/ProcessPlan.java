@@ -8,7 +8,7 @@ import java.util.Map;
 import dev.ashlar.launch.ClusterPlan;
 import dev.ashlar.launch.Service;
 
-/** The processes that the options ask for: coordinators first, since stores register with them. */
+/** Derives the processes to run from the options. Coordinators come first, since stores register with them. */
 public final class ProcessPlan {
     private static final int ROCKSDB_BYTES = 64 << 20;
 
@@ -47,7 +47,7 @@ public final class ProcessPlan {
             environment.putAll(onAllAddresses(System.getenv()));
         }
         if (service == Service.STORE) {
-            // By default a store takes its share of the container; here they are several in one.
+            // By default a store sizes its caches for the whole container, but here several stores share it.
             environment.put("ASHLAR_BLOCK_CACHE_BYTES", Integer.toString(ROCKSDB_BYTES));
             environment.put("ASHLAR_MEMTABLE_BYTES", Integer.toString(ROCKSDB_BYTES));
             if (!options.keyspaces().isEmpty()) {

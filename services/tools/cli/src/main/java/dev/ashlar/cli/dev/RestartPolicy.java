@@ -3,26 +3,26 @@ package dev.ashlar.cli.dev;
 import java.time.Duration;
 
 /**
- * When to start again what died.
+ * Exponential backoff for restarting a crashed process.
  *
  * <ol>
- *   <li>A process that ran for a minute or more starts again after one second.
- *   <li>Each earlier death doubles the pause, up to 30 seconds.
- *   <li>Before the cluster has been ready for the first time, the third quick death in a row of one process is the end:
- *       it will not get better by itself, and a user who has just typed the command wants to read why.
+ *   <li>A process that ran for a minute or more is restarted after one second.
+ *   <li>Each crash after a shorter run doubles the delay, up to 30 seconds.
+ *   <li>Until the cluster has first become ready, three such crashes in a row end the run. The cause is unlikely to go
+ *       away, and the user who has just started the cluster should see it.
  * </ol>
  *
- * @param quickDeaths deaths in a row, each after less than a minute
+ * @param quickDeaths number of consecutive crashes, each after less than a minute
  */
 public record RestartPolicy(int quickDeaths) {
     static final Duration STEADY = Duration.ofMinutes(1);
     static final Duration PAUSE_MAX = Duration.ofSeconds(30);
     static final int QUICK_DEATHS_AT_START_MAX = 3;
 
-    /** A process that has not died yet. */
+    /** The initial state, for a process that has not crashed. */
     public static final RestartPolicy FRESH = new RestartPolicy(0);
 
-    /** After a death. */
+    /** Returns the state after a crash of a process that ran for {@code uptime}. */
     public RestartPolicy died(Duration uptime) {
         return new RestartPolicy(uptime.compareTo(STEADY) >= 0 ? 1 : quickDeaths + 1);
     }
@@ -34,8 +34,8 @@ public record RestartPolicy(int quickDeaths) {
         return pause.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : pause;
     }
 
-    /** Whether to give up. */
-    public boolean hopeless(boolean wasEverReady) {
+    /** Whether to stop restarting, because the process keeps crashing during the cluster's first startup. */
+    public boolean shouldGiveUp(boolean wasEverReady) {
         return !wasEverReady && quickDeaths >= QUICK_DEATHS_AT_START_MAX;
     }
 }

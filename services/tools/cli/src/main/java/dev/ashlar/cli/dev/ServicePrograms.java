@@ -12,13 +12,13 @@ import dev.ashlar.launch.Programs;
 import dev.ashlar.launch.Service;
 
 /**
- * The command line of each service, without arguments: a JVM with the built jar, or a native executable. A release has
- * native executables alone.
+ * The command line of each service, without arguments: a JVM with the built jar, or a native executable. A release
+ * contains only native executables.
  */
 public final class ServicePrograms {
     private ServicePrograms() {}
 
-    /** What a user asked for; {@code ASHLAR_DEV_JAVA_OPTS} comes last and wins. */
+    /** Returns the command line of each service. Options in {@code ASHLAR_DEV_JAVA_OPTS} override the defaults. */
     public static Map<Service, List<String>> of(Terminal terminal, boolean nativeExecutables) {
         try {
             Programs programs = Programs.find();
@@ -37,7 +37,7 @@ public final class ServicePrograms {
         }
     }
 
-    /** The java of this process; that of JAVA_HOME when it is a native executable. */
+    /** Returns the {@code java} executable that runs this process or, in a native executable, that of JAVA_HOME. */
     private static Path java(Terminal terminal) {
         Path own = Programs.java();
         if (!own.toString().isEmpty()) {

@@ -20,12 +20,12 @@ import dev.ashlar.launch.Service;
  * Runs the processes of one local cluster.
  *
  * <ol>
- *   <li>Starts all of them, and asks every {@value #PROBE_MS} ms who is ready, until all are, every shard has a
- *       leader, and the keyspaces exist.
- *   <li>Then sleeps until a process dies; says so with the last lines of its log, and starts it again when
- *       {@link RestartPolicy} says so.
- *   <li>{@link #stop}, from any thread, ends it: SIGTERM to the stores, then to the coordinators, so that stores can
- *       hand over and report to the end. The signal is repeated, which ends the wait of the safe stop. Who has not ended {@value #STOP_SECONDS_MAX} s later is killed.
+ *   <li>Starts all processes, and polls every {@value #PROBE_MS} ms until all are ready, every shard has a leader, and
+ *       the keyspaces exist.
+ *   <li>When a process dies, prints the last lines of its log and restarts it according to the {@link RestartPolicy}.
+ *   <li>{@link #stop}, from any thread, sends SIGTERM to the stores and then to the coordinators, so that stores can
+ *       transfer leaderships and report until they exit. The signal is repeated, which ends the wait of the safe stop.
+ *       A process that still runs after {@value #STOP_SECONDS_MAX} s is killed.
  * </ol>
  */
 public final class Supervisor {
@@ -36,7 +36,7 @@ public final class Supervisor {
     private static final int STOP_SECONDS_MAX = 20;
     private static final int LOG_LINES_SHOWN = 12;
     private static final Duration SLOW_START = Duration.ofSeconds(60);
-    private static final Duration TELL_EVERY = Duration.ofSeconds(10);
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
     private record Start(long atNanos, Child child) {}
 
@@ -50,7 +50,7 @@ public final class Supervisor {
     private final PriorityQueue<Start> starts = new PriorityQueue<>((a, b) -> Long.signum(a.atNanos() - b.atNanos()));
     private final long beganNanos = System.nanoTime();
     private boolean everReady;
-    private Duration nextTold = TELL_EVERY;
+    private Duration nextReport = REPORT_INTERVAL;
     private int leadersShown = -1;
     private boolean stopping;
 
@@ -78,7 +78,7 @@ public final class Supervisor {
                 start(starts.remove().child());
             }
             if (waiting && dead == null && !isStopping()) {
-                askAll(whenReady);
+                pollReadiness(whenReady);
             }
         }
     }
@@ -92,7 +92,7 @@ public final class Supervisor {
         return deaths.poll(ms, TimeUnit.MILLISECONDS);
     }
 
-    /** Under the same lock as {@link #stop}: once that has begun nothing starts any more. */
+    /** Starts a process. Synchronized with {@link #stop}, so that nothing starts once the shutdown has begun. */
     private synchronized void start(Child child) throws IOException {
         if (stopping) {
             return;
@@ -119,8 +119,8 @@ public final class Supervisor {
         RestartPolicy policy = child.died();
         out.println(spec.name() + " (pid " + process.pid() + ") died: " + cause(process.exitValue()) + ". From "
                 + spec.log() + ":");
-        child.lastWords(LOG_LINES_SHOWN).forEach(line -> out.println("    " + line));
-        if (policy.hopeless(everReady)) {
+        child.exitLogLines(LOG_LINES_SHOWN).forEach(line -> out.println("    " + line));
+        if (policy.shouldGiveUp(everReady)) {
             throw new CliException(
                     ExitCode.REFUSED,
                     spec.name() + " died " + policy.quickDeaths() + " times in a row while the cluster was starting; "
@@ -135,7 +135,7 @@ public final class Supervisor {
         starts.add(new Start(System.nanoTime() + policy.pause().toNanos(), child));
     }
 
-    /** Java reports a signal as 128 + its number. */
+    /** Describes an exit value. Java reports death by a signal as 128 plus the signal's number. */
     static String cause(int exitValue) {
         return switch (exitValue) {
             case 130 -> "interrupted (SIGINT)";
@@ -147,7 +147,7 @@ public final class Supervisor {
         };
     }
 
-    private void askAll(Runnable whenReady) throws InterruptedException {
+    private void pollReadiness(Runnable whenReady) throws InterruptedException {
         for (Child child : children) {
             if (child.alive() && !child.ready() && probe.ready(child.spec().ports())) {
                 child.becameReady();
@@ -172,8 +172,8 @@ public final class Supervisor {
                 && probe.hasKeyspaces(options.storeUrls().getFirst(), options.keyspaces())) {
             everReady = true;
             whenReady.run();
-        } else if (since().compareTo(nextTold) > 0) {
-            nextTold = since().plus(TELL_EVERY);
+        } else if (since().compareTo(nextReport) > 0) {
+            nextReport = since().plus(REPORT_INTERVAL);
             out.println("  " + since().toSeconds() + " s: waiting for " + missing(leaders)
                     + (since().compareTo(SLOW_START) > 0
                             ? "; the logs in " + options.data().resolve("logs") + " may say why"
@@ -194,7 +194,7 @@ public final class Supervisor {
                 : "the keyspaces";
     }
 
-    /** How long ago this began. */
+    /** Time since this supervisor was created. */
     public Duration since() {
         return Duration.ofNanos(System.nanoTime() - beganNanos);
     }
@@ -211,7 +211,7 @@ public final class Supervisor {
             }
             stopping = true;
         }
-        // Their deaths wake the thread in run, which then sees that this is the end.
+        // Each exit wakes the thread in run(), which then sees the stopping flag.
         stop(Service.STORE);
         stop(Service.COORDINATOR);
         guard.close();

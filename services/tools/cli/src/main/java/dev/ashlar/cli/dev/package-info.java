@@ -1,12 +1,11 @@
 /**
- * A whole cluster as processes of this machine: {@code ashlar dev}.
+ * {@code ashlar dev}, which runs a whole cluster as local processes.
  *
- * <p>Pure and tested by tables: {@link dev.ashlar.cli.dev.PortPlan} (which port for whom),
- * {@link dev.ashlar.cli.dev.ProcessPlan} (command and environment of each process),
- * {@link dev.ashlar.cli.dev.DevLayout} (whether data of an earlier run fits), {@link dev.ashlar.cli.dev.RestartPolicy}
- * (when to start what died). {@link dev.ashlar.cli.dev.Supervisor} does what they say.
+ * <p>The decisions are pure functions with table-driven tests: {@link dev.ashlar.cli.dev.PortPlan} assigns ports,
+ * {@link dev.ashlar.cli.dev.ProcessPlan} builds commands and environments, {@link dev.ashlar.cli.dev.DevLayout} checks
+ * whether existing data fits, and {@link dev.ashlar.cli.dev.RestartPolicy} schedules restarts.
+ * {@link dev.ashlar.cli.dev.Supervisor} carries them out.
  *
- * <p>Everything binds to 127.0.0.1. It is for trying and developing, never for data that matters to anyone: all
- * replicas are on one disk.
+ * <p>By default everything binds to 127.0.0.1. The cluster is for development only: all replicas are on one disk.
  */
 package dev.ashlar.cli.dev;

@@ -12,7 +12,7 @@ import static dev.ashlar.common.protobuf.ProtoWriter.number;
 import static dev.ashlar.common.protobuf.ProtoWriter.text;
 
 /**
- * The users and roles of an etcd. Its API tells no passwords, not even their hashes.
+ * The users and roles of an etcd. Its API exposes neither passwords nor their hashes.
  *
  * @param isEnabled whether clients must log in
  * @param users the roles of each user
@@ -21,15 +21,17 @@ import static dev.ashlar.common.protobuf.ProtoWriter.text;
 record Accounts(boolean isEnabled, Map<String, List<String>> users, Map<String, List<byte[]>> roles) {
     static final String ROOT = "root";
 
-    /** Limit for the {@link #encoded} users and roles of a keyspace. */
+    /** Maximum size of a keyspace's {@link #encoded} users and roles. */
     static final int BYTES_MAX = 1 << 20;
 
-    /** Matches no password. A user with an empty hash could never be given one. */
+    /** Placeholder hash that matches no password. A user with an empty hash could never be given a password. */
     private static final String NO_PASSWORD_YET = "!";
 
     private static final int TOKEN_KEY_BYTES = 32;
 
-    /** Whether somebody could administer the copy, given the users with a password. */
+    /**
+     * Whether the migrated keyspace could be administered: authentication is off, or a root user's password is known.
+     */
     boolean hasAdministrator(Map<String, String> passwords) {
         return !isEnabled
                 || passwords.keySet().stream()
@@ -37,9 +39,9 @@ record Accounts(boolean isEnabled, Map<String, List<String>> users, Map<String, 
     }
 
     /**
-     * The {@code AuthRow} of state.proto.
+     * Encodes the users and roles as the message {@code AuthRow} of state.proto.
      *
-     * @param hashes the stored form of the known passwords
+     * @param hashes the hashes of the known passwords, by user
      */
     byte[] encoded(Map<String, String> hashes) {
         ByteArrayOutputStream row = new ByteArrayOutputStream();

@@ -32,7 +32,9 @@ import dev.ashlar.client.http.Tls;
 
 import static dev.ashlar.common.protobuf.ProtoWriter.joined;
 
-/** The CA that signs etcd's certificate, and the client certificate for it, from the PEM files that etcdctl takes. */
+/**
+ * TLS settings for connecting to etcd: the trusted CA and the client certificate, from the same PEM files as etcdctl.
+ */
 record ClientTls(SSLContext context, X509TrustManager trust) {
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN (RSA |EC )?PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END");
@@ -41,7 +43,10 @@ record ClientTls(SSLContext context, X509TrustManager trust) {
     private static final int OCTET_STRING = 0x04;
     private static final byte[] VERSION_0 = {0x02, 1, 0};
 
-    /** Each file name may be empty: for the CAs of the system, and for no client certificate. */
+    /**
+     * Loads the PEM files. An empty {@code caFile} selects the system's CAs, and an empty {@code certificateFile} means
+     * no client certificate.
+     */
     static ClientTls of(String caFile, String certificateFile, String keyFile) {
         try {
             TrustManager[] trust = caFile.isEmpty() ? systemTrust() : Tls.trustManagers(caFile);
@@ -86,8 +91,8 @@ record ClientTls(SSLContext context, X509TrustManager trust) {
     }
 
     /**
-     * The JDK reads only PKCS #8. kubeadm writes PKCS #1, and k3s and cfssl write SEC 1. PKCS #8 is either of them after the
-     * identifier of the algorithm, which the public key begins with.
+     * Reads a PEM private key. The JDK supports only PKCS #8, but kubeadm writes PKCS #1, and k3s and cfssl write SEC
+     * 1. Those are converted by wrapping them with the algorithm identifier from the public key.
      */
     static PrivateKey privateKey(Path file, PublicKey publicKey) throws IOException, GeneralSecurityException {
         Matcher pem = KEY.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
@@ -101,7 +106,10 @@ record ClientTls(SSLContext context, X509TrustManager trust) {
         return KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(key));
     }
 
-    /** The first element of a {@code SubjectPublicKeyInfo}. For RSA and for named curves it is shorter than 128 bytes. */
+    /**
+     * Returns a public key's DER algorithm identifier, the first element of its {@code SubjectPublicKeyInfo}. For RSA
+     * and named curves it is shorter than 128 bytes, so its length takes one byte.
+     */
     private static byte[] algorithmOf(PublicKey key) {
         byte[] info = key.getEncoded();
         int from = info[1] < 0 ? 2 + (info[1] & 0x7f) : 2;

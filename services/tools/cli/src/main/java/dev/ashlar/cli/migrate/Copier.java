@@ -21,12 +21,13 @@ import dev.ashlar.cli.output.ValuePreview;
 /**
  * Copies the keys and the changes of an etcd, and compares both sides, with one page in memory.
  *
- * <p>No step reads an old revision, which etcd may compact at any time: before each page the copy catches up with the changes,
- * and the page is read at the revision that it has then. A key of the base revision arrives with its page if it is still
- * unchanged, and otherwise just before its first change. Not thread-safe.
+ * <p>No step depends on an old revision, which etcd may compact at any time. Before each page the copy catches up with
+ * etcd's changes, and the page is then read at the copy's revision. A key that existed at the base revision, where the
+ * copy began, is copied with its page if it is still unchanged, and otherwise just before its first change. Not
+ * thread-safe.
  */
 final class Copier implements AutoCloseable {
-    /** Limits for the revisions that an interrupted watch catches up with. */
+    /** Maximum number of revisions that a resumed watch may have to catch up with. */
     static final long BACKLOG_MAX = 10_000;
 
     static final long LARGE_DATABASE_BACKLOG_MAX = 1_000;
@@ -44,10 +45,10 @@ final class Copier implements AutoCloseable {
     private boolean hasAllKeys;
 
     private Optional<Source.Watch> watch = Optional.empty();
-    /** Changes that the watch repeats first, since it began within a revision. */
+    /** Number of already copied changes to skip, because the watch resumed in the middle of a revision. */
     private int repeated;
 
-    /** Some of the keys whose first change has arrived. Saves a read for each further change of a busy key. */
+    /** Bounded cache of keys whose first change has been seen. It saves a read for each later change of a hot key. */
     private final Set<ByteBuffer> changed = new HashSet<>();
 
     private long changedBytes;
@@ -65,7 +66,10 @@ final class Copier implements AutoCloseable {
         return !source.isCompacted(lastWhole(position));
     }
 
-    /** etcd loads all changes that a watch has missed at once. It does not report their size, but its own size bounds it. */
+    /**
+     * Whether resuming a watch this many revisions back could overload etcd, which loads all missed changes at once.
+     * Their size is unknown, so the database size serves as an upper bound.
+     */
     static boolean isTooFarBehind(Source source, long revisions) throws InterruptedException {
         return revisions > BACKLOG_MAX
                 || (revisions > LARGE_DATABASE_BACKLOG_MAX && source.databaseBytes() > LARGE_DATABASE_BYTES);
@@ -75,14 +79,14 @@ final class Copier implements AutoCloseable {
         return position.changes() == 0 ? position.revision() : position.revision() - 1;
     }
 
-    /** The revision of the source that the copy has. */
+    /** The source revision that the copy has reached. */
     long revision() {
         return writer.position().revision();
     }
 
     // ---- Changes
 
-    /** Copies all changes that the source has acknowledged so far, and ends with a whole revision. */
+    /** Copies all changes that the source has acknowledged so far, and stops at a revision boundary. */
     void catchUp() throws InterruptedException {
         long goal = source.revision();
         if (goal < revision()) {
@@ -152,7 +156,7 @@ final class Copier implements AutoCloseable {
         }
     }
 
-    /** Adds the keys of the base revision that these changes replace before their page is read. */
+    /** Copies the base-revision versions of keys that these changes overwrite before the scan has reached them. */
     private void addReplaced(List<Source.Change> changes) throws InterruptedException {
         if (changedBytes > CHANGED_BYTES_MAX) {
             changed.clear();
@@ -179,7 +183,7 @@ final class Copier implements AutoCloseable {
 
     // ---- Keys
 
-    /** Catches up, and reads a page of the source as it is at the revision of the copy. */
+    /** Catches up with the source's changes, and then reads the next page of keys at the copy's revision. */
     private Source.Page pageAfter(byte[] last) throws InterruptedException {
         while (true) {
             catchUp();
@@ -233,7 +237,7 @@ final class Copier implements AutoCloseable {
     private Deque<KeyValue> copiedAfter(byte[] last) throws InterruptedException {
         Target.Page page = target.keysAfter(last);
         if (!page.position().equals(writer.position())) {
-            throw PartWriter.overtaken(target);
+            throw PartWriter.concurrentChange(target);
         }
         return new ArrayDeque<>(page.keys());
     }
@@ -260,7 +264,7 @@ final class Copier implements AutoCloseable {
                         + ". Discard the copy with --abort, and migrate again.");
     }
 
-    /** Writes leases, as the time to live in seconds for each ID. They start at the cutover. */
+    /** Writes the leases, given as TTL in seconds by lease ID. Their TTLs start at the cutover. */
     void copyLeases(Map<Long, Long> leases) throws InterruptedException {
         for (Map.Entry<Long, Long> lease : leases.entrySet()) {
             writer.addLease(lease.getKey(), lease.getValue());
@@ -268,7 +272,7 @@ final class Copier implements AutoCloseable {
         writer.flush();
     }
 
-    /** Ends the watch. The next {@link #catchUp} opens another one. */
+    /** Closes the watch on the source. The next {@link #catchUp} opens a new one. */
     @Override
     public void close() {
         watch.ifPresent(Source.Watch::close);

@@ -30,14 +30,16 @@ import static dev.ashlar.common.protobuf.ProtoWriter.number;
 import static dev.ashlar.common.protobuf.ProtoWriter.text;
 
 /**
- * An etcd 3.4 or later, by its gRPC API. Every call only reads, so it is retried until the timeout. The field numbers are those of
- * etcd.proto.
+ * Reads from etcd 3.4 or later through its gRPC API. Every call only reads, so it is retried until the timeout. The
+ * field numbers are those of etcd.proto.
  */
 final class EtcdSource implements Source {
     private static final byte[] ZERO = {0};
     private static final long RETRY_MS = 250;
 
-    /** A page joins responses until it reaches one of these sizes, since each page also costs requests to the stores. */
+    /**
+     * Target size of a page. Several of etcd's responses are merged, since each page also costs requests to the stores.
+     */
     private static final int PAGE_BYTES = 2 << 20;
 
     private static final int PAGE_KEYS = 4_096;
@@ -46,7 +48,7 @@ final class EtcdSource implements Source {
     private final Grpc grpc;
     private String token = "";
     private boolean needsLogin;
-    /** Until the first response, a failure is probably a wrong option, and is not retried. */
+    /** Whether etcd has ever responded. Until then a failure probably means a wrong option, and is not retried. */
     private boolean wasReached;
 
     private OptionalLong clusterId = OptionalLong.empty();
@@ -89,7 +91,7 @@ final class EtcdSource implements Source {
         return retried(() -> call("Maintenance/Status").number(9));
     }
 
-    /** The header of the cheapest range: the count of one key. */
+    /** Fetches a response header with the cheapest request, a count of one key, and verifies its cluster ID. */
     private ProtoReader header(long revision) throws IOException {
         ProtoReader header = call("KV/Range", field(1, ZERO), number(4, revision), flag(9, true))
                 .message(1);
@@ -179,7 +181,10 @@ final class EtcdSource implements Source {
         return keys;
     }
 
-    /** Without {@code fragment}: etcd takes quadratic time to split a response, and cannot be interrupted meanwhile. */
+    /**
+     * Watches all keys. The {@code fragment} option is not used: etcd takes quadratic time to split a response, and
+     * cannot be interrupted meanwhile.
+     */
     @Override
     public Watch watch(long fromRevision) {
         byte[] create = field(1, field(1, ZERO), field(2, ZERO), number(3, fromRevision));
@@ -261,7 +266,7 @@ final class EtcdSource implements Source {
                 throw failed;
             }
         }
-        // etcd 3.4 tells it only by the reason for which it refuses a login.
+        // etcd 3.4 lacks AuthStatus, so infer the status from the error for an empty login.
         try {
             return login("", "").isPresent();
         } catch (StatusException refused) {
@@ -272,7 +277,7 @@ final class EtcdSource implements Source {
         }
     }
 
-    /** The token; empty if authentication is not enabled. */
+    /** Logs in to etcd and returns the auth token; empty if authentication is not enabled. */
     private Optional<String> login(String user, String password) throws IOException {
         try {
             return Optional.of(grpc.call("etcdserverpb.Auth/Authenticate", "", joined(text(1, user), text(2, password)))
@@ -348,7 +353,7 @@ final class EtcdSource implements Source {
         return failed instanceof StatusException status && status.code() == code;
     }
 
-    /** etcd's clients tell its errors apart by their texts. */
+    /** Whether an error message contains a phrase. etcd's errors can be told apart only by their texts. */
     private static boolean says(IOException failed, String words) {
         return String.valueOf(failed.getMessage()).contains(words);
     }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Tells the changes that etcd makes by itself from the writes of clients. An expiry is the deletion of a key whose lease has
- * ended. A copy may miss it: the lease ends in the keyspace too, since nobody renews it.
+ * Distinguishes lease expiries in etcd from the writes of clients. An expiry is the deletion of a key whose lease has
+ * ended. The copy may safely miss it: the lease expires in the keyspace too, since nobody renews it.
  */
 final class Expiries {
     private Expiries() {}
@@ -16,8 +16,8 @@ final class Expiries {
         if (from == to) {
             return true;
         }
-        // Each expiry removes a key. Counting finds most writers without a watch, for which etcd would load all their
-        // writes.
+        // Each expiry removes a key, so comparing key counts detects most client writes. That avoids a watch, for which
+        // etcd would load all those writes.
         if (to < from || source.keyCount(from).orElse(0L) - source.keyCount(to).orElse(Long.MAX_VALUE) < to - from) {
             return false;
         }

@@ -26,9 +26,9 @@ import dev.ashlar.common.protobuf.ProtoReader;
 
 /** A gRPC client for calls with one request, and one response or a stream of them. Calls may run concurrently. */
 final class Grpc implements AutoCloseable {
-    /** Limit for the response to a call. The caller can ask for fewer keys. */
+    /** Maximum size of a unary response. If it is exceeded, the caller can request fewer keys. */
     private static final int RESPONSE_BYTES_MAX = 16 << 20;
-    /** Limit for one field of a streamed message, such as an event. */
+    /** Maximum size of one field of a streamed message, such as a watch event. */
     private static final int STREAMED_BYTES_MAX = 48 << 20;
 
     private static final int PIECE_BYTES = 256 << 10;
@@ -36,10 +36,13 @@ final class Grpc implements AutoCloseable {
     private static final int LENGTH_DELIMITED = 2;
     private static final int PREFIX_BYTES = 5;
     private static final MediaType TYPE = MediaType.get("application/grpc");
-    /** Keeps a silent stream open through load balancers. etcd closes a connection that pings more often than every 5 s. */
+    /**
+     * Interval of HTTP/2 pings, which keep an idle stream open through load balancers. etcd closes a connection that
+     * pings more often than every 5 s.
+     */
     private static final Duration PING_INTERVAL = Duration.ofSeconds(20);
 
-    /** The server has ended a call with an error. */
+    /** Thrown when the server ends a call with a gRPC error status. */
     static final class StatusException extends IOException {
         static final int UNKNOWN = 2;
         static final int DEADLINE_EXCEEDED = 4;
@@ -63,7 +66,7 @@ final class Grpc implements AutoCloseable {
         }
     }
 
-    /** A response exceeds its limit. */
+    /** Thrown when a response exceeds its size limit. */
     static final class TooLargeException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -72,15 +75,18 @@ final class Grpc implements AutoCloseable {
         }
     }
 
-    /** Consecutive fields of a message, and whether they are its last ones. */
+    /** A chunk of a streamed protobuf message: some complete fields, and whether they end the message. */
     record Piece(ProtoReader fields, boolean endsMessage) {}
 
     private final URI server;
     private final OkHttpClient calls;
-    /** Has a connection of its own, so that unread messages of a stream never use up the flow control window of the calls. */
+    /**
+     * Client for streams. It has its own connection, so that unread stream messages never use up the flow-control
+     * window of unary calls.
+     */
     private final OkHttpClient streams;
 
-    /** @param timeout for connecting, and for each wait for data */
+    /** Creates a client. The timeout applies to connecting and to each read or write. */
     Grpc(URI server, ClientTls tls, Duration timeout) {
         OkHttpClient.Builder client = new OkHttpClient.Builder()
                 .proxy(Proxy.NO_PROXY)
@@ -102,8 +108,10 @@ final class Grpc implements AutoCloseable {
     }
 
     /**
+     * Makes a unary call and returns its response.
+     *
      * @param method such as {@code etcdserverpb.KV/Range}
-     * @param token of etcd's login; empty for none
+     * @param token etcd's auth token; empty for none
      */
     ProtoReader call(String method, String token, byte[] request) throws IOException {
         try (Stream responses = new Stream(calls.newCall(request(method, token, request)), RESPONSE_BYTES_MAX)) {
@@ -115,7 +123,7 @@ final class Grpc implements AutoCloseable {
         }
     }
 
-    /** The request is sent with the first {@link Stream#nextPiece}. */
+    /** Prepares a streaming call. The request is sent by the first {@link Stream#nextPiece}. */
     Stream stream(String method, String token, byte[] request) {
         return new Stream(streams.newCall(request(method, token, request)), STREAMED_BYTES_MAX);
     }
@@ -142,12 +150,12 @@ final class Grpc implements AutoCloseable {
         streams.connectionPool().evictAll();
     }
 
-    /** The responses of one call. */
+    /** Reader for the response messages of one gRPC call. */
     static final class Stream implements AutoCloseable {
         private final Call call;
         private final int bytesMax;
         private Optional<Response> response = Optional.empty();
-        /** Bytes of the current message that no piece has had. */
+        /** Number of bytes of the current message that have not been read yet. */
         private long unread;
 
         private Stream(Call call, int bytesMax) {
@@ -166,7 +174,10 @@ final class Grpc implements AutoCloseable {
             return Optional.of(new ProtoReader(body().readByteArray(unread)));
         }
 
-        /** Waits for the next fields, so that a message of any size takes little memory; empty when the call has ended. */
+        /**
+         * Reads the next chunk of fields, so that a message of any size needs little memory. Empty when the call has
+         * ended.
+         */
         Optional<Piece> nextPiece() throws IOException {
             if (unread == 0 && !beginMessage()) {
                 return Optional.empty();
@@ -217,12 +228,12 @@ final class Grpc implements AutoCloseable {
             }
             BufferedSource body = body();
             if (body.exhausted()) {
-                // An error without messages has no trailers.
+                // In a trailers-only response, the gRPC status is in the headers.
                 Headers headers = response.get().headers();
                 checkStatus(headers.get("grpc-status") == null ? response.get().trailers() : headers);
                 return false;
             }
-            body.skip(1); // The flag for compression, which the request has not offered.
+            body.skip(1); // Skip the compression flag: the request did not offer compression.
             unread = Integer.toUnsignedLong(body.readInt());
             return true;
         }

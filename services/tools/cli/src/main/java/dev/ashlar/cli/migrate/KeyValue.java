@@ -37,12 +37,12 @@ record KeyValue(byte[] key, long createRevision, long modRevision, long version,
         return key.length + value.length;
     }
 
-    /** The key for a message to the user. */
+    /** The key in printable, shortened form, for messages. */
     String name() {
         return ValuePreview.of(key);
     }
 
-    /** The first field in which another version of this key differs. */
+    /** Returns the name of the first field in which {@code other} differs from this version of the key. */
     Optional<String> difference(KeyValue other) {
         if (!Arrays.equals(value, other.value)) {
             return Optional.of("value");

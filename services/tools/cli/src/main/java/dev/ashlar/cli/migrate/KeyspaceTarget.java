@@ -25,9 +25,12 @@ import static dev.ashlar.common.protobuf.ProtoWriter.joined;
 import static dev.ashlar.common.protobuf.ProtoWriter.number;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** A keyspace behind {@code POST /v1/keyspaces/{name}/copy}. The field numbers are those of state.proto. */
+/**
+ * The target keyspace of a migration, accessed through {@code POST /v1/keyspaces/{name}/copy}. The field numbers are
+ * those of state.proto.
+ */
 final class KeyspaceTarget implements Target {
-    /** In the order of their numbers. */
+    /** The kinds of copy steps. Their ordinals are the enum numbers in state.proto. */
     private enum Kind {
         STATUS,
         BEGIN,
@@ -37,7 +40,7 @@ final class KeyspaceTarget implements Target {
         DISCARD
     }
 
-    private static final Position NOWHERE = new Position(0, 0);
+    private static final Position NO_POSITION = new Position(0, 0);
 
     private final ApiClient stores;
     private final String name;
@@ -56,9 +59,9 @@ final class KeyspaceTarget implements Target {
 
     @Override
     public Status status(long source) throws InterruptedException {
-        Answer response = stores.send(step(Kind.STATUS, source, NOWHERE));
+        Answer response = stores.send(step(Kind.STATUS, source, NO_POSITION));
         if (Problem.isNotFound(response)) {
-            return new Status(State.MISSING, new Progress(0, 0, NOWHERE, new byte[0]), 1, 0, 0);
+            return new Status(State.MISSING, new Progress(0, 0, NO_POSITION, new byte[0]), 1, 0, 0);
         }
         if (response.status() == 404) {
             throw new CliException(
@@ -76,7 +79,7 @@ final class KeyspaceTarget implements Target {
     public Optional<KeyspaceSetup> setup() throws InterruptedException {
         Answer response = stores.send(new Call("POST", path + "/copy?check=true", Map.of(), Optional.empty()));
         if (response.status() == 400) {
-            return Optional.empty(); // The store does not know the parameter.
+            return Optional.empty(); // An older store rejects the parameter "check".
         }
         if (!response.ok()) {
             throw Problem.of(response);
@@ -117,7 +120,7 @@ final class KeyspaceTarget implements Target {
 
     @Override
     public Page keysAfter(byte[] last) throws InterruptedException {
-        Answer response = stores.ask(step(Kind.READ, 0, NOWHERE, field(10, last)));
+        Answer response = stores.ask(step(Kind.READ, 0, NO_POSITION, field(10, last)));
         try {
             ProtoReader status = new ProtoReader(response.body());
             List<KeyValue> keys = new ArrayList<>();
@@ -170,7 +173,7 @@ final class KeyspaceTarget implements Target {
     }
 
     private Call step(Kind kind, long source, Position position, byte[]... more) {
-        @SuppressWarnings("EnumOrdinal") // The number in the message.
+        @SuppressWarnings("EnumOrdinal") // The ordinal is the protobuf enum number.
         byte[] body = joined(
                 number(1, kind.ordinal()),
                 number(2, source),
@@ -179,7 +182,7 @@ final class KeyspaceTarget implements Target {
         return new Call("POST", path + "/copy", Map.of("Content-Type", "application/octet-stream"), Optional.of(body));
     }
 
-    @SuppressWarnings("EnumOrdinal") // The number in the message.
+    @SuppressWarnings("EnumOrdinal") // The ordinal is the protobuf enum number.
     private static Status status(Answer response) {
         try {
             ProtoReader status = new ProtoReader(response.body());

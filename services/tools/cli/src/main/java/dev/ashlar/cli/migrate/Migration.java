@@ -21,11 +21,11 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.password.Passwords;
 
 /**
- * The move of a running etcd into a keyspace.
+ * Migrates a running etcd into a keyspace.
  *
  * <ol>
- *   <li>Close the empty keyspace, or continue the copy that it has.
- *   <li>Copy the keys and compare both sides, while the writers go on.
+ *   <li>Close the empty keyspace to clients, or resume its unfinished copy.
+ *   <li>Copy the keys and compare both sides, while the writers keep running.
  *   <li>Follow the changes until the operator has stopped the writers.
  *   <li>Copy the last changes, the leases and the users. Open the keyspace if no client has written meanwhile.
  * </ol>
@@ -42,13 +42,13 @@ public final class Migration implements AutoCloseable {
     private static final String AGAIN =
             "To migrate again, use a new keyspace, or delete all keys, leases, users and roles of this one.";
 
-    /** What a dry run has found at the source. */
+    /** The result of a dry run: what would be copied from etcd. */
     public record Plan(long revision, long keys, long bytes, int leases, int users, int roles, Readiness readiness) {}
 
     /**
-     * A keyspace that is open at a revision of the source.
+     * The result of a finished migration.
      *
-     * @param pause from the operator's confirmation to the opening; empty if an earlier run has opened the keyspace
+     * @param pause time from the operator's confirmation until the keyspace opened; empty if an earlier run opened it
      */
     public record Result(long revision, Optional<Duration> pause, boolean hasEndedLeases, Readiness readiness) {}
 
@@ -57,9 +57,11 @@ public final class Migration implements AutoCloseable {
     private final Terminal terminal;
     private final PrintStream err;
     private final Duration quiet;
-    /** The stored form of the known passwords. Hashing is slow on purpose, so it precedes the pause. */
+    /**
+     * Hashes of the known passwords, by user. Hashing is slow by design, so it is done before the writers are paused.
+     */
     private final Map<String, String> hashes = new HashMap<>();
-    /** The time to live of each lease. Each costs a call, so the pause asks only for new ones. */
+    /** TTL in seconds by lease ID. Each lookup costs a call, so the cutover fetches only new leases. */
     private Map<Long, Long> leases = Map.of();
 
     private boolean mayBeOpen;
@@ -75,13 +77,13 @@ public final class Migration implements AutoCloseable {
         passwords.forEach((user, password) -> hashes.put(user, Passwords.stored(password)));
     }
 
-    /** @param passwords of etcd's users, as far as they are known */
+    /** Creates a migration. {@code passwords} has the known passwords of etcd's users, by user name. */
     public static Migration of(
             SourceOptions from, ApiClient stores, String keyspace, Map<String, String> passwords, Terminal terminal) {
         return new Migration(new EtcdSource(from), new KeyspaceTarget(stores, keyspace), passwords, terminal, QUIET);
     }
 
-    /** Discards the unfinished copy in a keyspace, and opens it again. Returns whether there was one. */
+    /** Discards a keyspace's unfinished copy, and reopens the keyspace. Returns whether there was such a copy. */
     public static boolean abort(ApiClient stores, String keyspace) throws InterruptedException {
         Target target = new KeyspaceTarget(stores, keyspace);
         Status status = target.status(0);
@@ -135,7 +137,10 @@ public final class Migration implements AutoCloseable {
                 readiness);
     }
 
-    /** @param asks whether the operator confirms that the writers have stopped; otherwise they have stopped already */
+    /**
+     * Runs the migration. If {@code asks} is set, waits for the operator to confirm that the writers have stopped;
+     * otherwise assumes that they have.
+     */
     public Result run(boolean asks) throws InterruptedException {
         long id = source.clusterId();
         Status status = checkedTarget(id);
@@ -173,7 +178,10 @@ public final class Migration implements AutoCloseable {
 
     // ---- Checks
 
-    /** Prints what clients will lack. {@code sourceBytes} is 0 once the keyspace has the data. */
+    /**
+     * Warns of anything that would keep etcd's clients from using the keyspace. {@code sourceBytes} is the size of the
+     * data, or 0 once it has been copied.
+     */
     private Readiness checkReadiness(long sourceBytes) throws InterruptedException {
         Status status = target.status(0);
         Readiness readiness = target.setup()
@@ -257,7 +265,7 @@ public final class Migration implements AutoCloseable {
         return ids;
     }
 
-    /** Fails if a client has written to the source after the cutover. Returns whether leases have ended there. */
+    /** Fails if a client has written to etcd after the cutover. Returns whether leases have expired there since. */
     private boolean checkUnmoved(long revision) throws InterruptedException {
         err.println("the keyspace " + target.name() + " was opened at revision " + revision
                 + "; checking that etcd has no later write");
@@ -299,10 +307,10 @@ public final class Migration implements AutoCloseable {
         return begun.progress();
     }
 
-    /** Decides whether an interrupted copy continues or starts over, and says so. */
+    /** Decides whether an interrupted copy is resumed or restarted, and prints the decision. */
     private boolean continues(Target.Position position) throws InterruptedException {
         long backlog = source.revision() - position.revision();
-        // The copier refuses a source that is behind the copy.
+        // A negative backlog means that etcd is behind the copy, which the Copier refuses later.
         if (backlog >= 0) {
             if (!Copier.canContinue(source, position)) {
                 err.println("etcd has compacted the changes after revision " + position.revision() + "; starting over");
@@ -332,7 +340,10 @@ public final class Migration implements AutoCloseable {
 
     // ---- The cutover
 
-    /** A person may try again when the source has moved. A script gets the failure. */
+    /**
+     * Cuts over once the operator confirms. If etcd is still being written, an interactive user may try again, while a
+     * script fails.
+     */
     private Duration cutOverWhenTold(long id, Copier copier) throws InterruptedException {
         Operator operator = new Operator(terminal);
         while (true) {
@@ -378,7 +389,7 @@ public final class Migration implements AutoCloseable {
         // Leases and users change without a revision, so they are read as late as possible.
         readLeases();
         byte[] auth = checkedAccounts().encoded(hashes);
-        // After the leases were read: a key whose lease has ended before must not stay in the copy forever.
+        // Catch up again after reading the leases. Otherwise a key whose lease has just expired would stay forever.
         copier.catchUp();
         Target.Position at = new Target.Position(copier.revision(), 0);
         target.clearLeases(id, at);
@@ -390,7 +401,7 @@ public final class Migration implements AutoCloseable {
         Status status = target.cutOver(id, at, leases.size(), auth);
         mayBeOpen = status.state() == State.CUT_OVER;
         if (status.state() != State.CUT_OVER || status.progress().position().revision() != copier.revision()) {
-            throw PartWriter.overtaken(target);
+            throw PartWriter.concurrentChange(target);
         }
         return Optional.of(Duration.ofNanos(System.nanoTime() - start));
     }

@@ -10,9 +10,11 @@ import java.util.concurrent.TimeUnit;
 
 import dev.ashlar.cli.Terminal;
 
-/** The person or the script that stops the writers, and confirms that on standard input. */
+/**
+ * Reads the confirmation that etcd's writers have stopped from standard input, where a person or a script enters it.
+ */
 final class Operator {
-    /** A word, so that a stray Enter during a long copy confirms nothing. */
+    /** The word that confirms the cutover. A bare Enter, pressed by accident during a long copy, is not enough. */
     static final String WORD = "cutover";
 
     enum Reply {
@@ -29,7 +31,7 @@ final class Operator {
         this.terminal = terminal;
     }
 
-    /** Waits a moment for a reply. */
+    /** Waits up to {@code waitMs} for the operator's confirmation. */
     Reply poll(long waitMs) throws InterruptedException {
         if (!isReading) {
             isReading = true;
@@ -55,7 +57,7 @@ final class Operator {
         }
     }
 
-    /** Null at the end, and when the input cannot be read. */
+    /** Reads a line. Returns null at the end of the input, and on a read error. */
     private static String readLine(BufferedReader in) {
         try {
             return in.readLine();

@@ -3,17 +3,18 @@ package dev.ashlar.cli.migrate;
 import java.util.Arrays;
 
 /**
- * The limit and the end of the next range request, which together bound its cost for etcd. Not thread-safe.
+ * Chooses the {@code limit} and the {@code range_end} of the next range request, which together bound its cost for
+ * etcd. Not thread-safe.
  *
  * <ul>
- *   <li>etcd limits a response by keys alone, and builds all of it in memory. Large values may follow small ones, so only
- *       {@link #KEYS_MAX} bounds the size.
- *   <li>etcd counts all keys of a range, whatever the limit. Small pages over all remaining keys would be quadratic work, so
- *       the range ends with a prefix of the last key.
+ *   <li>etcd limits a response only by its number of keys, and builds all of it in memory. Large values may follow
+ *       small ones, so only {@link #KEYS_MAX} bounds the size.
+ *   <li>etcd counts all keys of a range, whatever the limit. Small pages over all remaining keys would be quadratic
+ *       work, so the range is restricted to a prefix of the last key.
  * </ul>
  */
 final class PageBounds {
-    /** 192 MiB at etcd's default limit for a value. */
+    /** Maximum number of keys per request: up to 192 MiB at etcd's default limit for a value. */
     static final int KEYS_MAX = 128;
 
     private static final long BYTES_GOAL = 4 << 20;
@@ -26,7 +27,7 @@ final class PageBounds {
         return keys;
     }
 
-    /** The {@code range_end} of the page after a key. */
+    /** Returns the {@code range_end} for the page that follows the key {@code last}. */
     byte[] end(byte[] last) {
         prefixLength = Math.min(prefixLength, last.length);
         for (int length = prefixLength; length > 0; length--) {
@@ -39,7 +40,7 @@ final class PageBounds {
         return new byte[] {0};
     }
 
-    /** Adapts to a page that has reached its limit, in a range of {@code counted} keys. */
+    /** Adapts the bounds after a full page of {@code bytes} bytes, for which etcd counted {@code counted} keys. */
     void wasFull(long bytes, long counted) {
         keys = Math.clamp(BYTES_GOAL * keys / Math.max(1, bytes), 1, Math.min(2 * keys, KEYS_MAX));
         if (counted > COUNTED_GOAL) {
@@ -47,14 +48,14 @@ final class PageBounds {
         }
     }
 
-    /** Extends a range that has no more keys. Returns false if it had no end, so that all keys have been read. */
+    /** Widens an exhausted range by shortening its prefix. Returns false if it was unbounded, so all keys are read. */
     boolean widen() {
         boolean hadEnd = prefixLength > 0;
         prefixLength = Math.max(0, prefixLength - 1);
         return hadEnd;
     }
 
-    /** Lowers the limit after a failure. Returns false if it was one key already. */
+    /** Lowers the number of keys per request after a failure. Returns false if it was already one. */
     boolean shrink() {
         boolean wasLarger = keys > 1;
         keys = Math.max(1, keys / 8);

@@ -10,12 +10,16 @@ import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.migrate.Target.Position;
 import dev.ashlar.cli.output.Size;
 
-/** Batches keys, changes and leases into requests to the target, and knows the position of the copy. Not thread-safe. */
+/**
+ * Batches keys, changes and leases into requests to the target, and tracks the position of the copy. Not thread-safe.
+ */
 final class PartWriter {
-    /** Limit for a key with its value: that of a request to etcd's API. */
+    /** Maximum size of a key plus its value, which is the size limit of a request to etcd's API. */
     private static final int KEY_BYTES_MAX = 3 << 19;
 
-    /** Limits for a request, unless it has one row. Each request is one log entry, for which all shards of a store wait. */
+    /**
+     * Maximum size of a request with several rows. Each request is one log entry, for which all shards of a store wait.
+     */
     private static final int PART_BYTES = 768 << 10;
 
     private static final int PART_ROWS = 2_000;
@@ -38,18 +42,18 @@ final class PartWriter {
         this.position = written;
     }
 
-    /** The position after all that was added. */
+    /** The position of the copy, including the changes that are not flushed yet. */
     Position position() {
         return position;
     }
 
-    /** Adds the next key in the order of the keys. A {@link #flush} must separate such keys from changes. */
+    /** Adds the next key of the scan, in key order. A {@link #flush} must separate such keys from changes. */
     void addNext(KeyValue key) throws InterruptedException {
         addReplaced(key);
         advances = true;
     }
 
-    /** Adds a key out of order, since a change of it follows. */
+    /** Adds a key ahead of the scan, because a change of that key is about to be copied. */
     void addReplaced(KeyValue key) throws InterruptedException {
         makeRoom(checked(key));
         keys.add(key);
@@ -62,7 +66,7 @@ final class PartWriter {
         position = new Position(revision, revision == position.revision() ? position.changes() + 1 : 1);
     }
 
-    /** Records that the revision of the last change has no further ones. */
+    /** Records that the current revision is complete. */
     void endRevision() {
         position = new Position(position.revision(), 0);
     }
@@ -72,7 +76,7 @@ final class PartWriter {
         leases.put(id, ttlS);
     }
 
-    /** Returns the size of a key that Ashlar can store. */
+    /** Returns the size of a key plus its value. Fails if that exceeds Ashlar's limit. */
     static int checked(KeyValue key) {
         if (key.bytes() > KEY_BYTES_MAX) {
             throw new CliException(
@@ -110,7 +114,7 @@ final class PartWriter {
                         Map.copyOf(leases)));
         if (status.state() != Target.State.COPYING
                 || !status.progress().position().equals(position)) {
-            throw overtaken(target);
+            throw concurrentChange(target);
         }
         checkQuota(target, status.bytes(), status.quotaBytes());
         keys.clear();
@@ -121,7 +125,7 @@ final class PartWriter {
         written = position;
     }
 
-    /** A full keyspace would refuse the writes of its clients right after the cutover. */
+    /** Fails if the data fills the keyspace's quota, since clients could then not write after the cutover. */
     static void checkQuota(Target target, long bytes, long quotaBytes) {
         if (quotaBytes > 0 && bytes >= quotaBytes) {
             throw new CliException(
@@ -131,8 +135,8 @@ final class PartWriter {
         }
     }
 
-    /** The copy is not where this process has left it. */
-    static CliException overtaken(Target target) {
+    /** Returns the error for a copy that another process has changed. */
+    static CliException concurrentChange(Target target) {
         return new CliException(
                 ExitCode.REFUSED,
                 "somebody else has changed the copy in the keyspace " + target.name()

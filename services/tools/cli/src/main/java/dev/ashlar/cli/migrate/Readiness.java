@@ -12,7 +12,7 @@ import dev.ashlar.common.protobuf.KeyspaceSetup;
  *
  * @param endpoint empty if etcd's API is off, or if the store does not report it
  * @param canConnect whether clients have a port, an address and a credential
- * @param warnings what is missing, each with its remedy
+ * @param warnings the problems found, each with its fix
  */
 public record Readiness(Optional<String> endpoint, boolean canConnect, boolean needsToken, List<String> warnings) {
     static final Readiness UNKNOWN = new Readiness(
@@ -24,7 +24,7 @@ public record Readiness(Optional<String> endpoint, boolean canConnect, boolean n
 
     private static final long SUGGESTED_QUOTA_MIB_MIN = 256;
 
-    /** @param bytes size of the data, of which the keyspace may have a part already */
+    /** Checks a keyspace's setup. {@code bytes} is the total size of the data, part of which may be copied already. */
     static Readiness of(String keyspace, KeyspaceSetup setup, Target.Status status, long bytes) {
         List<String> warnings = connection(keyspace, setup);
         boolean canConnect = warnings.isEmpty();
@@ -90,7 +90,7 @@ public record Readiness(Optional<String> endpoint, boolean canConnect, boolean n
         return "Run `make keyspace NAME=" + arguments + "` and push (Helm: etcd.keyspaces).";
     }
 
-    /** The instruction that ends a migration. */
+    /** Returns the instruction that is printed at the end of a migration: where to point the clients. */
     public String nextStep() {
         return (canConnect ? "Point" : "Resolve the warnings above, then point") + " the clients"
                 + (needsToken ? ", with their tokens," : "") + " at " + endpoint.orElse("the keyspace");

@@ -6,23 +6,23 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Gatherers;
 
-/** The etcd that is copied. A call that fails for good throws a {@code CliException}. Not thread-safe. */
+/** The etcd that is migrated. A call that fails permanently throws a {@code CliException}. Not thread-safe. */
 interface Source extends AutoCloseable {
-    /** Limit for the changes of one {@link #replacedBy}. */
+    /** Maximum number of changes in one call of {@link #replacedBy}. */
     int BATCH_MAX = 32;
 
-    /** Keys in their order, and whether they are the last ones. Only the last page can be empty. */
+    /** A sorted page of keys, and whether it is the last page. Only the last page can be empty. */
     record Page(List<KeyValue> keys, boolean isLast) {}
 
     /** A put or a deletion. */
     record Change(boolean isDeletion, KeyValue key) {}
 
-    /** Changes in their order, and whether the last of their revisions is complete. */
+    /** Consecutive changes from a watch, and whether they complete the last revision among them. */
     record Changes(List<Change> changes, boolean endsRevision) {}
 
     /** A watch of all keys. */
     interface Watch extends AutoCloseable {
-        /** Waits for the next changes. After a failure only a new watch can go on. */
+        /** Waits for the next changes. After a failure, the caller must open a new watch. */
         Changes next() throws IOException;
 
         @Override
@@ -36,24 +36,24 @@ interface Source extends AutoCloseable {
 
     boolean isCompacted(long revision) throws InterruptedException;
 
-    /** The size of all keys with their history. */
+    /** The size of etcd's database, including the history. */
     long databaseBytes() throws InterruptedException;
 
     /** The number of keys at a revision; empty if that revision is compacted. */
     Optional<Long> keyCount(long revision) throws InterruptedException;
 
     /**
-     * A few mebibytes of keys as they were at a revision, or the newest for 0; empty if that revision is compacted.
+     * Reads the next page of keys, a few MiB, at a revision (0 for the newest). Empty if that revision is compacted.
      *
-     * @param last the last key of the page before; no bytes for the first page
+     * @param last the last key of the previous page; empty for the first page
      */
     Optional<Page> keysAfter(byte[] last, long revision) throws InterruptedException;
 
     Watch watch(long fromRevision);
 
     /**
-     * The versions that one of the {@link #batches} of changes has replaced; empty if they are compacted. A watch with {@code
-     * prev_kv} would make etcd load all values of a deleted range at once.
+     * Reads the previous versions of the keys in one of the {@link #batches} of changes; empty if they are compacted. A
+     * watch with {@code prev_kv} is not used, since etcd would load all values of a deleted range at once.
      */
     Optional<List<KeyValue>> replacedBy(List<Change> batch) throws InterruptedException;
 

@@ -13,16 +13,21 @@ import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
 
 /**
- * Checks by their keys that a keyspace was copied from this etcd. The cluster ID does not prove it: etcd derives the ID from its
- * peer URLs and its cluster token, so all etcds with default settings share one.
+ * Compares keys to verify that a keyspace was copied from this etcd. The cluster ID does not prove it: etcd derives the
+ * ID from its peer URLs and its cluster token, so all etcds with default settings share one.
  */
 final class SourceIdentity {
-    /** What the stores report of each key of the copy. */
+    /** The fields of a copied key that the stores can report for the comparison. */
     private enum Evidence {
         ALL_FIELDS,
-        /** From the HTTP API: stores of release 0.2.0 have no other way to read an open keyspace. */
+        /**
+         * Only the fields that the HTTP API lists. Stores of release 0.2.0 have no other way to read an open keyspace.
+         */
         VALUE_AND_REVISION,
-        /** The same for {@code default}, whose revisions in the HTTP API may not be etcd's. */
+        /**
+         * Only the value. Used for the keyspace {@code default}, whose revisions in the HTTP API may differ from
+         * etcd's.
+         */
         VALUE
     }
 
@@ -35,7 +40,7 @@ final class SourceIdentity {
     private byte[] lastCopy = {};
     private boolean hasMoreCopies = true;
     private boolean hasMatch;
-    /** A key of etcd that the keyspace lacks. */
+    /** The first key found in etcd that the keyspace lacks. */
     private Optional<KeyValue> missing = Optional.empty();
 
     private SourceIdentity(Target target, long revision, Evidence evidence, String advice) {
@@ -45,7 +50,10 @@ final class SourceIdentity {
         this.advice = advice;
     }
 
-    /** Fails before changes of another etcd reach an unfinished copy. One page suffices: all keys are compared later. */
+    /**
+     * Fails if an unfinished copy came from a different etcd, before any change is added to it. Comparing one page
+     * suffices, since all keys are compared later.
+     */
     static void checkUnfinished(Source source, Target target, long revision) throws InterruptedException {
         Optional<Source.Page> first = source.keysAfter(new byte[0], revision);
         if (first.isPresent()) {
@@ -55,10 +63,10 @@ final class SourceIdentity {
     }
 
     /**
-     * Fails if a keyspace that was opened at a revision contradicts this etcd.
+     * Verifies that a keyspace was migrated from this etcd at the given revision, and fails if their keys disagree.
      *
-     * @return false if nothing is left to compare, since clients have deleted the keys or etcd has compacted them, or if
-     *     older stores report too little
+     * @return false if the check is inconclusive: clients have deleted the keys, etcd has compacted them, or older
+     *     stores report too few fields
      */
     static boolean confirmOpened(Source source, Target target, long revision) throws InterruptedException {
         Evidence evidence = evidence(target, revision);
@@ -70,7 +78,7 @@ final class SourceIdentity {
         if (evidence != Evidence.ALL_FIELDS && target.listedAfter(new byte[0]).isEmpty()) {
             return false;
         }
-        // Without revisions, a client's write looks like the value of another etcd.
+        // Without revisions, a client's later write cannot be told from a value that came from a different etcd.
         if (evidence == Evidence.VALUE && !isUnchanged(target, revision)) {
             return false;
         }
@@ -87,7 +95,7 @@ final class SourceIdentity {
         }
         if (check.missing.isPresent() && isUnchanged(target, revision)) {
             if (evidence != Evidence.ALL_FIELDS) {
-                return false; // The list may have omitted the key.
+                return false; // Inconclusive: the HTTP listing omits binary and long keys.
             }
             throw check.another("the key " + check.missing.get().name() + " is missing in the copy");
         }
@@ -130,7 +138,7 @@ final class SourceIdentity {
 
     private Optional<String> difference(KeyValue original, KeyValue copy) {
         if (evidence == Evidence.ALL_FIELDS) {
-            // Of a key that has changed since, only the creation is left to compare.
+            // If the key has changed since the cutover, only its create revision can be compared.
             return copy.modRevision() <= revision || copy.createRevision() != original.createRevision()
                     ? original.difference(copy)
                     : Optional.empty();

@@ -4,7 +4,7 @@ import java.net.URI;
 import java.time.Duration;
 
 /**
- * How the etcd is reached. A text that was not given is empty.
+ * Connection settings for the source etcd. Unset strings are empty.
  *
  * @param timeout how long a call is retried
  */
@@ -16,7 +16,7 @@ public record SourceOptions(
         String user,
         String password,
         Duration timeout) {
-    /** Without the password. */
+    /** Returns only the URL, so that the password is never printed. */
     @Override
     public String toString() {
         return url.toString();

@@ -11,7 +11,7 @@ import dev.ashlar.common.protobuf.KeyspaceSetup;
  * fails throws an {@code AshlarException}.
  */
 interface Target {
-    /** In the order of their numbers in {@code CopyStatus}, and one more. */
+    /** The states of {@code CopyStatus}, in protobuf order, plus {@code MISSING} for a keyspace that does not exist. */
     enum State {
         IN_USE,
         EMPTY,
@@ -21,27 +21,30 @@ interface Target {
         MISSING
     }
 
-    /** The last change that the copy has: so many changes of a revision, or all of them for 0. */
+    /** How far the copy has followed etcd: the first {@code changes} changes of a revision, or all of them if 0. */
     record Position(long revision, int changes) {}
 
     /**
+     * The progress of a copy.
+     *
+     * @param source the cluster ID of the etcd
      * @param base the revision at which the copy began
      * @param lastKey the copy has all keys up to this one
      */
     record Progress(long source, long base, Position position, byte[] lastKey) {}
 
-    /** @param quotaBytes 0 for none */
+    /** The state, size and quota of the target keyspace. {@code quotaBytes} is 0 if there is no quota. */
     record Status(State state, Progress progress, long keyspaceRevision, long bytes, long quotaBytes) {}
 
     /** Keys of the copy, and the position at which they were read. */
     record Page(Position position, List<KeyValue> keys) {}
 
     /**
-     * What one request writes.
+     * The keys, changes and leases that one request writes.
      *
-     * @param keys as they were at the base revision
-     * @param advances whether the copy then has all keys up to the last of them
-     * @param leases the time to live in seconds for each ID
+     * @param keys the keys as they were at the base revision
+     * @param advances whether the copy then has all keys up to the last of these
+     * @param leases TTL in seconds by lease ID
      */
     record Part(
             List<KeyValue> keys,
@@ -54,37 +57,37 @@ interface Target {
 
     Status status(long source) throws InterruptedException;
 
-    /** Empty if the store runs release 0.2.0. */
+    /** Fetches how clients can reach the keyspace. Empty if the store runs release 0.2.0, which cannot report it. */
     Optional<KeyspaceSetup> setup() throws InterruptedException;
 
     /** Creates the keyspace without limits. */
     void create() throws InterruptedException;
 
-    /** Closes the empty keyspace to clients. */
+    /** Begins a copy at revision {@code base}, which closes the empty keyspace to clients. */
     Status begin(long source, long base) throws InterruptedException;
 
-    /** Writes a part, unless the copy is at another position. */
+    /** Writes a batch of keys, changes and leases, provided that the copy is at position {@code at}. */
     Status write(long source, Position at, Part part) throws InterruptedException;
 
-    /** Deletes the leases that were written, unless the copy is at another position. */
+    /** Deletes the leases copied so far, provided that the copy is at position {@code at}. */
     void clearLeases(long source, Position at) throws InterruptedException;
 
-    /** About a mebibyte of keys; none at the end. */
+    /** Reads the next page of copied keys, about 1 MiB. The page is empty at the end. */
     Page keysAfter(byte[] last) throws InterruptedException;
 
     /**
-     * The next keys of an open keyspace as the HTTP API lists them; none at the end. A list omits binary and long keys, and has
-     * only the value and one revision of the others. Empty if etcd's logins close the HTTP API.
+     * Lists the next keys of an open keyspace through the HTTP API; the list is empty at the end. That API omits binary
+     * and long keys, and reports only the value and one revision. Returns no list if etcd's authentication blocks it.
      */
     Optional<List<KeyValue>> listedAfter(byte[] last) throws InterruptedException;
 
     /**
-     * Opens the keyspace, unless the copy is at another position or has another number of leases.
+     * Opens the keyspace to clients, provided that the copy is at position {@code at} and has this number of leases.
      *
-     * @param auth see {@link Accounts#encoded}
+     * @param auth the users and roles; see {@link Accounts#encoded}
      */
     Status cutOver(long source, Position at, int leases, byte[] auth) throws InterruptedException;
 
-    /** Deletes the next rows of a copy. */
+    /** Deletes the next batch of rows of an unfinished copy. Call it until the state is no longer DISCARDING. */
     Status discard(Progress copy) throws InterruptedException;
 }

@@ -17,7 +17,7 @@ import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.StoreLoad;
 import dev.ashlar.common.cluster.Timeline;
 
-/** The answer of {@code GET /v1/cluster} as records. Fields that another version does not send are empty. */
+/** Parses the response of {@code GET /v1/cluster} into records. Fields that another version does not send are empty. */
 public final class ClusterJson {
     private ClusterJson() {}
 
@@ -155,7 +155,7 @@ public final class ClusterJson {
                 json.path("latency_ms_total").asLong());
     }
 
-    /** The texts of a list. */
+    /** Converts a JSON array to a list of strings. */
     public static List<String> texts(JsonValue list) {
         return list(list, JsonValue::asText);
     }
@@ -170,7 +170,7 @@ public final class ClusterJson {
         return json.path(field).asText();
     }
 
-    /** A number that need not be whole; 0 for anything else. */
+    /** Reads a floating-point field; 0 if it is absent or not a number. */
     private static double fraction(JsonValue json, String field) {
         try {
             return Double.parseDouble(text(json, field));

@@ -21,18 +21,18 @@ import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.StoreState;
 
 /**
- * The answer of {@code GET /v1/cluster} as three tables: shards × stores, stores, coordinators, and the problems below,
- * with a line about the keyspaces and the summary between.
+ * Prints the response of {@code GET /v1/cluster} as tables of shards, stores and coordinators, followed by the
+ * keyspaces, the summary and the problems.
  */
 public final class ClusterTables {
-    /** As in the alert AshlarArchiveOld. */
+    /** Age in seconds at which the archive is highlighted as outdated. Matches the alert AshlarArchiveOld. */
     private static final long ARCHIVE_OLD_S = 120;
 
     private ClusterTables() {}
 
-    /** @param keyspaces see {@link KeyspaceLine} */
-    public static void print(ClusterView answered, String keyspaces, Terminal terminal) {
-        ClusterView view = Health.complete(answered);
+    /** Prints the cluster's status. {@code keyspaces} is the text from {@link KeyspaceLine}. */
+    public static void print(ClusterView reported, String keyspaces, Terminal terminal) {
+        ClusterView view = Health.complete(reported);
         Colors colors = Colors.of(terminal);
         PrintStream out = terminal.out();
         // Scripts read lines and words by position, so the summary comes after the tables.
@@ -81,7 +81,7 @@ public final class ClusterTables {
         return "as seen by " + text(view.source()) + (view.authoritative() ? " (coordinator leader)" : "");
     }
 
-    /** The rollout and the fault tolerance, which only the leading coordinator reports. */
+    /** The summary line on the rollout and the fault tolerance, which only the coordinator leader reports. */
     static Optional<String> summary(ClusterView view) {
         return Optional.of(view.summary().text())
                 .filter(text -> !text.isEmpty())
@@ -119,7 +119,7 @@ public final class ClusterTables {
                         + Size.of(store.capacityBytes());
     }
 
-    /** The phase of a store, and behind it what an operator has ordered. */
+    /** Formats a store's phase, followed by any drain or decommission that an operator has requested. */
     static String state(StoreInfo store, Colors colors) {
         Phase phase = Phase.of(store.phase());
         String text = colors.state(phase.text(), store.phaseReason());
@@ -139,7 +139,7 @@ public final class ClusterTables {
         return colors.state(Phase.of(coordinator.phase()).text(), coordinator.phaseReason());
     }
 
-    /** A store of an earlier version knows only the address of the coordinator that leads. */
+    /** Returns a coordinator's name or else its address, since older stores report only the leader's address. */
     static String name(CoordinatorInfo coordinator) {
         return text(coordinator.name().isEmpty() ? coordinator.httpAddress() : coordinator.name());
     }
@@ -172,7 +172,10 @@ public final class ClusterTables {
                 .orElse(colors.alarm("?"));
     }
 
-    /** L leads, F follows, l learns, ! is away with its store, a dot where the store has no replica. */
+    /**
+     * Returns a store's role in a shard: L for leader, F for follower, l for learner, ! if the store is down, and a dot
+     * if it has no replica.
+     */
     static String role(ShardInfo shard, StoreInfo store) {
         for (ReplicaInfo replica : list(shard.replicas())) {
             if ((store.name() + "." + store.diskId()).equals(replica.store())) {
@@ -221,7 +224,10 @@ public final class ClusterTables {
         return table;
     }
 
-    /** The agreed state, which becomes {@code down} only seconds after the phase does. */
+    /**
+     * Returns the text of the STATE column. It shows {@code down} as soon as the store's phase does, since the state
+     * that the coordinators replicate follows only seconds later.
+     */
     private static String stateWord(StoreInfo store) {
         boolean outdated = StoreState.of(store.state()) == StoreState.UP && Phase.of(store.phase()) == Phase.DOWN;
         return outdated ? StoreState.DOWN.word() : text(store.state());

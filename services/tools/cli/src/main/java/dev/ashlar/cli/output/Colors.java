@@ -6,8 +6,8 @@ import dev.ashlar.cli.Terminal;
 import dev.ashlar.common.cluster.Phase;
 
 /**
- * Colours for what is not well: on a terminal alone, so that no program ever reads them, and never with
- * {@code NO_COLOR} (no-color.org) or {@code TERM=dumb}.
+ * ANSI colours that highlight problems. They are used only on a terminal, so that scripts never see them, and never
+ * with {@code NO_COLOR} (no-color.org) or {@code TERM=dumb}.
  */
 final class Colors {
     private static final String RED = "31";
@@ -15,7 +15,7 @@ final class Colors {
     private static final String YELLOW = "33";
     private static final String CYAN = "36";
 
-    /** Blue, magenta and cyan. */
+    /** The colours that distinguish versions in a timeline: blue, magenta and cyan. */
     private static final List<String> VERSIONS = List.of("34", "35", "36");
 
     private final boolean on;
@@ -30,7 +30,7 @@ final class Colors {
                 && !terminal.variable("TERM", "").equals("dumb"));
     }
 
-    /** The state of a process, or the health of a cluster. */
+    /** Colours the state of a process, or the health of a cluster, by severity. */
     String state(String word) {
         return switch (word) {
             case "down", "lost", "unavailable" -> paint(RED, word);
@@ -41,22 +41,22 @@ final class Colors {
         };
     }
 
-    /** The state of a process. Being down after a planned stop is no alarm. */
+    /** Colours the state of a process. After a planned stop, "down" is yellow instead of red. */
     String state(String word, String phaseReason) {
         return word.equals("down") && Phase.PLANNED_STOP.equals(phaseReason) ? notice(word) : state(word);
     }
 
-    /** What passes by itself. */
+    /** Colours text yellow, for a temporary condition that needs no action. */
     String notice(String text) {
         return paint(YELLOW, text);
     }
 
-    /** What belongs to the n-th version of a timeline. */
+    /** Colours text with the colour of the n-th version in a timeline. */
     String version(int n, String text) {
         return paint(VERSIONS.get(n % VERSIONS.size()), text);
     }
 
-    /** What somebody has to look after. */
+    /** Colours text red, for a condition that needs an operator's attention. */
     String alarm(String text) {
         return paint(RED, text);
     }
@@ -65,7 +65,7 @@ final class Colors {
         return on ? "\u001b[" + color + "m" + text + "\u001b[0m" : text;
     }
 
-    /** Characters that are seen. */
+    /** Returns the display width of a text, excluding ANSI colour codes. */
     static int width(String text) {
         return text.indexOf('\u001b') < 0
                 ? text.length()

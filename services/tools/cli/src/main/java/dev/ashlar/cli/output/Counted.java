@@ -1,6 +1,6 @@
 package dev.ashlar.cli.output;
 
-/** A number with what it counts: {@code 1 key}, {@code 2 keys}. */
+/** Formats a count with its noun in singular or plural: {@code 1 key}, {@code 2 keys}. */
 public final class Counted {
     private Counted() {}
 

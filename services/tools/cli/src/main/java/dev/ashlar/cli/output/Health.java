@@ -7,8 +7,8 @@ import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.StoreInfo;
 
 /**
- * The health of a cluster, whoever answered. A store of an earlier version speaks of what it holds itself: that another
- * store is down stands only in its list of stores, so it is added here.
+ * Determines a cluster's health from any server's response. Older stores report only problems of their own replicas, so
+ * stores that their list shows as down are added here.
  */
 public final class Health {
     private static final String OK = "ok";
@@ -19,7 +19,7 @@ public final class Health {
         return OK.equals(complete(view).health());
     }
 
-    /** The same view, with stores that are gone among its problems. */
+    /** Returns the view with down and lost stores added to its problems. */
     static ClusterView complete(ClusterView view) {
         List<String> problems = new ArrayList<>(view.problems() == null ? List.of() : view.problems());
         for (StoreInfo store : view.stores() == null ? List.<StoreInfo>of() : view.stores()) {

@@ -14,8 +14,8 @@ public final class KeyspaceLine {
     private KeyspaceLine() {}
 
     /**
-     * The number of keyspaces, the one that has used most of its quota, and those that are full; empty when there is none
-     * beside {@code default}.
+     * Formats the number of keyspaces, the one with the highest quota usage, and those that are full. Empty if only
+     * {@code default} exists.
      *
      * @param list response of {@code GET /v1/keyspaces}
      */
@@ -61,7 +61,7 @@ public final class KeyspaceLine {
         return problems;
     }
 
-    /** The restores that stop every backup, with the commands that finish them. */
+    /** Describes the unfinished restores, which block every backup, with the commands that finish them. */
     public static List<String> unfinishedRestores(JsonValue list) {
         boolean isOfCluster = list.path("keys_closed").asBoolean();
         List<String> restores = new ArrayList<>();
@@ -77,7 +77,7 @@ public final class KeyspaceLine {
         return isOfCluster ? List.of("the cluster's keys are closed. " + UnfinishedRestore.OF_CLUSTER) : restores;
     }
 
-    /** How much of its quota a keyspace has used; -1 without a quota. */
+    /** Percentage of its quota that a keyspace has used; -1 without a quota. */
     public static long percentUsed(JsonValue keyspace) {
         double quota = keyspace.path("quota_bytes").asLong();
         return quota == 0 ? -1 : (long) (keyspace.path("bytes").asLong() / quota * PERCENT);

@@ -20,7 +20,7 @@ import dev.ashlar.common.cluster.StoreLoad;
  * One frame of {@code ashlar status --watch}: the processes, the problems, the {@link TimelineChart} and the newest
  * events.
  *
- * @param gist text that differs between two frames when more than their figures do
+ * @param gist the frame's content without its metrics, for detecting significant changes
  */
 public record LiveFrame(List<String> lines, String gist) {
     private static final int PROBLEMS_MAX = 6;
@@ -28,8 +28,8 @@ public record LiveFrame(List<String> lines, String gist) {
     private static final int EVENT_COLUMNS = 100;
     private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss");
 
-    public static LiveFrame of(ClusterView answered, Instant now, ZoneId zone, Terminal terminal) {
-        ClusterView view = Health.complete(answered);
+    public static LiveFrame of(ClusterView reported, Instant now, ZoneId zone, Terminal terminal) {
+        ClusterView view = Health.complete(reported);
         Colors colors = Colors.of(terminal);
         DateTimeFormatter clock = CLOCK.withZone(zone);
         List<String> lines = new ArrayList<>();
@@ -86,7 +86,7 @@ public record LiveFrame(List<String> lines, String gist) {
         for (StoreInfo store : view.stores()) {
             StoreLoad load = store.load();
             boolean down = Phase.of(store.phase()) == Phase.DOWN;
-            // Only the leading coordinator has figures.
+            // Only the coordinator leader reports load metrics.
             boolean measured = view.authoritative() && !down && store.lastSeenMsAgo() >= 0;
             rows.add(List.of(
                     ClusterTables.text(store.name()),
@@ -146,7 +146,7 @@ public record LiveFrame(List<String> lines, String gist) {
         return lines;
     }
 
-    /** Breaks the line of a long event once, since a terminal cuts the lines of a frame. */
+    /** Wraps a long event onto a second line, since the terminal clips a frame's lines. */
     private static Stream<String> wrapped(String line) {
         int blank = line.lastIndexOf(' ', EVENT_COLUMNS);
         return line.length() <= EVENT_COLUMNS

@@ -1,8 +1,8 @@
 package dev.ashlar.cli.output;
 
-/** How answers are shown. */
+/** The values of {@code --output}. */
 public enum OutputFormat {
-    /** For people. */
+    /** Human-readable tables and text. */
     table,
     /** For programs: the API's own JSON; lists as one object per line. */
     json

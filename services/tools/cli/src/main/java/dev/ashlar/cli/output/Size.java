@@ -2,13 +2,13 @@ package dev.ashlar.cli.output;
 
 import java.util.Locale;
 
-/** Sizes for people. */
+/** Formats byte counts for display. */
 public final class Size {
     private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB"};
 
     private Size() {}
 
-    /** Bytes in the largest unit of which there is at least one. */
+    /** Formats a byte count in the largest binary unit that fits, such as "1.5 MiB". */
     public static String of(long bytes) {
         double amount = bytes;
         int unit = 0;

@@ -4,9 +4,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Columns that are as wide as their widest cell, two spaces apart, without lines. Not for more rows than fit in memory.
- */
+/** A borderless text table whose columns fit their widest cell, two spaces apart. Rows are buffered until printed. */
 public final class Table {
     private final List<List<String>> rows = new ArrayList<>();
     private final int[] widths;
@@ -35,14 +33,14 @@ public final class Table {
     }
 
     /**
-     * Prints the rows since the last time, under one header: columns never become narrower, so pages of one list fit
-     * together.
+     * Prints the rows added since the last call, with the header only the first time. Columns never shrink, so the
+     * pages of one listing line up.
      */
     public void print(PrintStream out) {
         lines().forEach(out::println);
     }
 
-    /** Takes the rows that {@link #print} would print. */
+    /** Formats and removes the buffered rows, as {@link #print} does. */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         if (rows.size() == 1) {

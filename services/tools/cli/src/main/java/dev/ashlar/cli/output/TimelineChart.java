@@ -22,15 +22,15 @@ import dev.ashlar.common.cluster.Timeline.PhaseChange;
 import dev.ashlar.common.cluster.Timeline.Sample;
 
 /**
- * A {@link Timeline} as text: a lane for each process, and a row for each figure. A column is a whole number of samples
- * long, and as short as the recorded time permits. Every mark can be read without colours.
+ * Draws a {@link Timeline} as text, with a row for each process and for each metric. A column spans a whole number of
+ * samples, as few as the recorded period allows. The chart is readable without colours.
  */
 final class TimelineChart {
     private static final int COLUMNS = 60;
     private static final String BARS = "▁▂▃▄▅▆▇█";
-    /** The lane of a process that serves, for each version in the order of appearance. */
+    /** Line characters for a serving process, one for each version in order of appearance. */
     private static final String VERSIONS = "─═━┅";
-    /** The other phases with their marks. A column in which a process had several shows the first of them. */
+    /** The phases in which a process gets a special mark, by priority: a column with several phases shows the first. */
     private static final List<Phase> PHASES =
             List.of(Phase.DOWN, Phase.STARTING, Phase.CATCHING_UP, Phase.STOPPING, Phase.WAITING_TO_STOP);
 
@@ -42,10 +42,10 @@ final class TimelineChart {
     private final long columnMs;
     private final long fromMs;
     private final List<String> versions;
-    /** Stores come before coordinators, as in the table. */
+    /** Phase changes by process name. Stores come before coordinators, as in the table. */
     private final Map<String, List<PhaseChange>> lanes;
 
-    /** @param timeline with at least one sample */
+    /** Creates a chart. The timeline must have at least one sample. */
     TimelineChart(Timeline timeline, Colors colors, DateTimeFormatter clock) {
         this.timeline = timeline;
         this.colors = colors;
@@ -149,7 +149,7 @@ final class TimelineChart {
         return timeline.events().stream().anyMatch(event -> isCrash(event) && column(event.atMs()) == column);
     }
 
-    /** A figure of the samples, merged by column; NaN for a column without samples. */
+    /** Aggregates one metric of the samples by column; NaN for a column without samples. */
     private double[] columns(ToDoubleFunction<Sample> figure, DoubleBinaryOperator merge) {
         double[] values = new double[COLUMNS];
         Arrays.fill(values, Double.NaN);

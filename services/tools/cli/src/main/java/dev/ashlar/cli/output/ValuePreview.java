@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import dev.ashlar.common.error.MessageStream;
 
 /**
- * A value in one cell of a table: text shortened to what fits, anything else by its size. Never sends control
- * characters to a terminal.
+ * Formats a value for a table cell: text is truncated, and other data is shown as "(binary)". Control characters never
+ * reach the terminal.
  */
 public final class ValuePreview {
     private static final int CHARS_MAX = 48;
@@ -20,7 +20,7 @@ public final class ValuePreview {
         return shorten(whole(value));
     }
 
-    /** The same at its full length. */
+    /** Formats a value like {@link #of}, but without shortening it to the width of a cell. */
     public static String whole(byte[] value) {
         String text = text(value);
         return text == null ? "(binary)" : printable(text);
@@ -30,7 +30,7 @@ public final class ValuePreview {
         return text(value) != null;
     }
 
-    /** The text, or null when the bytes are not UTF-8. */
+    /** Decodes a value as UTF-8; null if it is not valid UTF-8. */
     public static String text(byte[] value) {
         try {
             return StandardCharsets.UTF_8
@@ -42,7 +42,7 @@ public final class ValuePreview {
         }
     }
 
-    /** Text with every control character as its escape. */
+    /** Escapes the control characters of a text, and truncates it if it is very long. */
     public static String printable(String text) {
         boolean isLong = text.codePointCount(0, text.length()) > CODE_POINTS_MAX;
         return MessageStream.escaped(isLong ? text.substring(0, text.offsetByCodePoints(0, CODE_POINTS_MAX)) : text);

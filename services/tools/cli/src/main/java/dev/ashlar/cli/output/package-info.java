@@ -1,5 +1,2 @@
-/**
- * How answers look: tables for people, JSON for programs. Pure functions from records to text; nothing here asks the
- * network.
- */
+/** Formats responses as tables for people and as JSON for programs. Nothing here uses the network. */
 package dev.ashlar.cli.output;

@@ -123,9 +123,9 @@ class DevPlanTest {
     @Test
     void threeQuickDeathsAreTheEndOnlyBeforeTheClusterWasEverReady() {
         RestartPolicy twice = RestartPolicy.FRESH.died(Duration.ZERO).died(Duration.ZERO);
-        assertThat(twice.hopeless(false)).isFalse();
-        assertThat(twice.died(Duration.ZERO).hopeless(false)).isTrue();
-        assertThat(twice.died(Duration.ZERO).hopeless(true)).isFalse();
+        assertThat(twice.shouldGiveUp(false)).isFalse();
+        assertThat(twice.died(Duration.ZERO).shouldGiveUp(false)).isTrue();
+        assertThat(twice.died(Duration.ZERO).shouldGiveUp(true)).isFalse();
     }
 
     @Test
