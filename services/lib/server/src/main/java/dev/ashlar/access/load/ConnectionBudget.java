@@ -45,7 +45,7 @@ final class ConnectionBudget {
 
     private static final long LOG_EVERY_NANOS = 60_000_000_000L;
 
-    /** An accepted connection. */
+    /** A connection that a listening socket has accepted, as the budget sees it. */
     interface Connection {
         int port();
 

@@ -141,7 +141,7 @@ final class ConnectionCost extends ChannelDuplexHandler {
             refuse();
         }
         headBytes += more;
-        // Internal requests and health probes are not charged: they are few, and must not be refused.
+        // Internal requests and health probes are exempt from REQUEST_BYTES: they are few, and must get through.
         if (!isInRequest && !isInternal) {
             isInRequest = true;
             grow(REQUEST_BYTES);

@@ -275,13 +275,14 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
             if (channel.remoteAddress() instanceof InetSocketAddress remote
                     && channel.localAddress() instanceof InetSocketAddress local
                     && dead.isDead(local.getPort(), remote)) {
-                channel.config().setOption(ChannelOption.SO_LINGER, 0); // Frees the kernel's buffers, too.
+                // Closing with SO_LINGER 0 also frees the kernel's buffers.
+                channel.config().setOption(ChannelOption.SO_LINGER, 0);
                 BudgetedAccepts.abort(channel);
                 return;
             }
             cost.ifPresent(ConnectionCost::countInput);
             if (context.pipeline().context(DECODER) == null) {
-                return; // The connection speaks another protocol.
+                return; // The HTTP/1.1 timeouts do not apply to other protocols.
             }
             long now = System.nanoTime();
             if (progress.headSinceNanos != 0 && !progress.inBody && now - progress.headSinceNanos > HEAD_NANOS_MAX) {

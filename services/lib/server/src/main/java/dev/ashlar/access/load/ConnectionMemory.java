@@ -33,7 +33,7 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
 
     private final List<Runnable> atEnd = new ArrayList<>(2);
     private ChannelHandlerContext context;
-    /** Weak, so that an idle connection does not keep its last request. */
+    /** The current response. The reference is weak, so that an idle connection does not retain it. */
     private WeakReference<HttpServerResponse> response = new WeakReference<>(null);
 
     private Account account;
@@ -118,7 +118,7 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
             return;
         }
         atEnd.add(task);
-        // A pipelined request may begin before this handler runs.
+        // Check that this is still the current response: a pipelined request may begin before the handler runs.
         own.endHandler(ended -> {
             if (response.refersTo(own)) {
                 end();

@@ -104,7 +104,7 @@ public final class PeerRules {
         }
         String sender = request.getHeader(SENDER);
         if (isOtherCluster(named, sender == null || BOOTSTRAP.equals(request.path()) ? "" : sender)) {
-            // Behind a Service, only a new connection can reach another pod.
+            // Close the connection: behind a Kubernetes Service, only a new one can reach another pod.
             request.response()
                     .putHeader(CLUSTER, ClusterHeader.OTHER)
                     .putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
