@@ -76,7 +76,7 @@ public final class LoadGenerator {
         return new LoadResult(target.name(), spec, seconds, counts, clientCpu, usage);
     }
 
-    /** Writes every key once with {@code clients} clients. */
+    /** Writes every key once, using the given number of concurrent clients. */
     public LoadResult fill(Target target, int clients, List<Long> serverPids) throws InterruptedException {
         return run(target, LoadSpec.of(Workload.LOAD, clients, Duration.ZERO, Duration.ofSeconds(1)), serverPids);
     }

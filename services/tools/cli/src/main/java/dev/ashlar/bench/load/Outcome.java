@@ -20,7 +20,7 @@ public final class Outcome {
 
     private Outcome() {}
 
-    /** The outcome in words, for reports. */
+    /** Describes an outcome code for reports, such as "timeout" or "http 503". */
     public static String words(int outcome) {
         return switch (outcome) {
             case OK -> "ok";

@@ -21,7 +21,7 @@ public final class ProcessStat {
      * @param peakRssBytes the sum of each process's peak resident memory
      */
     public record Sample(double cpuSeconds, long rssBytes, long peakRssBytes) {
-        /** CPU used since {@code earlier}, memory as of now. */
+        /** Returns the CPU time used since an earlier sample, with this sample's memory. */
         public Usage since(Sample earlier) {
             return new Usage(cpuSeconds - earlier.cpuSeconds, rssBytes, peakRssBytes);
         }
@@ -59,7 +59,7 @@ public final class ProcessStat {
         return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / TICKS_PER_SECOND;
     }
 
-    /** A "Name:  123 kB" line of /proc/PID/status in bytes; 0 when it is absent. */
+    /** Parses a "Name: 123 kB" line of /proc/PID/status into bytes; 0 if it is absent. */
     static long bytesOf(String status, String name) {
         return status.lines()
                 .filter(line -> line.startsWith(name))

@@ -41,7 +41,7 @@ final class ChangeHook {
                 in.write(Base64.getDecoder().decode(change.path("value").asText()));
             }
         } catch (IOException unread) {
-            // The command need not read the value.
+            // Ignore a broken pipe: the command need not read the value.
         }
         return process.waitFor();
     }

@@ -23,7 +23,7 @@ final class Comparison {
         REPLACE,
         DELETE,
         ONLY_IN_CLUSTER,
-        /** Value and content type are equal. */
+        /** The key has the same value and content type in the input and in the cluster. */
         SAME
     }
 

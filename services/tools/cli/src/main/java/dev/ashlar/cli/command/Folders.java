@@ -34,7 +34,7 @@ final class Folders {
         }
     }
 
-    /** The next key or folder, null at the end. */
+    /** Returns the next key or folder, or null at the end of the listing. */
     String next() throws InterruptedException {
         while (true) {
             while (keys.hasNext()) {

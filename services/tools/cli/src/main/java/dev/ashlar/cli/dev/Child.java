@@ -18,7 +18,7 @@ final class Child {
     private RestartPolicy policy = RestartPolicy.FRESH;
     private long startedNanos;
     private boolean ready;
-    /** Length of the log at the last start. */
+    /** Size of the log file when the process last started, which is where its output begins. */
     private long logFrom;
 
     Child(ProcessSpec spec) {

@@ -63,7 +63,7 @@ public record LiveFrame(List<String> lines, String gist) {
                         + processes.stream().map(row -> row.subList(0, 4)).toList());
     }
 
-    /** The frame while no server responds. */
+    /** Returns the frame that is shown while no server responds. */
     public static LiveFrame unreachable(String why, Instant now, ZoneId zone, Terminal terminal) {
         return new LiveFrame(
                 List.of(

@@ -4,6 +4,6 @@ package dev.ashlar.cli.output;
 public enum OutputFormat {
     /** Human-readable tables and text. */
     table,
-    /** For programs: the API's own JSON; lists as one object per line. */
+    /** Machine-readable output: the API's JSON, with lists as one object per line. */
     json
 }
