@@ -35,7 +35,7 @@ class AutomaticTest {
     /** Regression: the README measured native images, while the guide installed JVM images without a canary. */
     @Test
     void installGuideLeadsToNativeImagesAndAutomatic() throws Exception {
-        assertThat(Programs.ROOT.resolve("gitops/README.md"))
+        assertThat(Programs.ROOT.resolve("docs/operations/environments.md"))
                 .content()
                 .containsSubsequence("make images NATIVE=1", "make switch TO=automatic WAIT=0", "-k gitops/bootstrap");
 
