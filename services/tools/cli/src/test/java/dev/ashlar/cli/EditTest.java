@@ -6,6 +6,8 @@ import java.util.Map;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,6 +30,24 @@ class EditTest {
         assertThat(put.body()).isEqualTo("two");
         assertThat(put.header("If-match")).isEqualTo("\"7\"");
         assertThat(put.header("Content-type")).isEqualTo("text/plain");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--keyspace, team, /v1/keyspaces/team/kv/a?lease=00000000000000ab",
+        "--ttl, 5s, /v1/kv/a?ttl=5000ms",
+    })
+    void aKeyKeepsItsLeaseUnlessItGetsATtl(String option, String value, String put) {
+        try (FakeStore leased = new FakeStore()
+                .answers(200, "one", "ETag", "\"7\"", "Ashlar-Lease", "00000000000000ab")
+                .answers(200, "{\"key\":\"a\",\"revision\":8,\"shard\":0}")) {
+
+            Ran ran = Ran.ashlar(Map.of("EDITOR", "printf two >"), "", "edit", "a", option, value, "-e", leased.url());
+
+            assertThat(ran.exit()).as(ran.err()).isZero();
+            assertThat(leased.asked.getLast().uri()).isEqualTo(put);
+            assertThat(leased.asked.getLast().header("If-match")).isEqualTo("\"7\"");
+        }
     }
 
     @Test

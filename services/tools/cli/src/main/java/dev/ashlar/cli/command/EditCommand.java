@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Optional;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
@@ -13,10 +12,14 @@ import dev.ashlar.cli.FileTrouble;
 import dev.ashlar.cli.Session;
 import dev.ashlar.cli.output.ValuePreview;
 import dev.ashlar.client.AshlarClient;
-import dev.ashlar.client.Entry;
 import dev.ashlar.client.WriteOptions;
 import dev.ashlar.client.Written;
 import dev.ashlar.client.error.AshlarException;
+import dev.ashlar.client.http.Answer;
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.Call;
+import dev.ashlar.client.http.Paths;
+import dev.ashlar.client.http.Problem;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
@@ -28,7 +31,10 @@ public final class EditCommand implements Command {
                 .description(
                         "The editor is VISUAL, EDITOR or vi. If somebody else writes the key in the meantime, nothing is changed, and the file with your text is kept.")
                 .argument("KEY", "The key; a new one begins empty.")
-                .option("--ttl", "TIME", "Delete the key after this time. Without --ttl, an existing TTL is removed.")
+                .option(
+                        "--ttl",
+                        "TIME",
+                        "Delete the key after this time. Without --ttl, an existing TTL is removed, and a lease is kept.")
                 .examples("  ashlar edit app/config.yaml", "  EDITOR='code --wait' ashlar edit app/config.yaml");
     }
 
@@ -42,22 +48,21 @@ public final class EditCommand implements Command {
         String key = given.text("KEY");
         WriteOptions options = Arguments.withTtl(Arguments.writeOptions(null, null), given.text("--ttl"));
         try (AshlarClient client = root.client()) {
-            Optional<Entry> there = client.get(key);
-            byte[] old = there.map(Entry::value).orElse(new byte[0]);
+            Answer stored = read(root, key);
+            byte[] old = stored.ok() ? stored.body() : new byte[0];
             if (!ValuePreview.isText(old)) {
                 throw new CliException(
                         ExitCode.REFUSED,
                         "the value is not text. Write it into a file with `ashlar get`, and back with `ashlar put KEY"
                                 + " @FILE`.");
             }
-            options = there.isPresent()
-                    ? options.ifRevision(there.get().revision())
-                            .contentType(there.get().contentType())
+            options = stored.ok()
+                    ? replacing(stored, options, given.has("--ttl"))
                     : options.ifAbsent().contentType("text/plain;charset=UTF-8");
             Path file = Files.createTempFile("ashlar-", "-" + key.replaceAll("[^A-Za-z0-9.]", "-"));
             Files.write(file, old);
             byte[] changed = edited(root, file, old);
-            if (Arrays.equals(old, changed) && there.isPresent()) {
+            if (Arrays.equals(old, changed) && stored.ok()) {
                 Files.delete(file);
                 root.terminal().out().println(ValuePreview.printable(key) + " is as it was, nothing was written");
                 return ExitCode.OK.number();
@@ -67,6 +72,26 @@ public final class EditCommand implements Command {
             throw new CliException(
                     ExitCode.REFUSED, "the value cannot be edited, nothing was written: " + FileTrouble.of(failed));
         }
+    }
+
+    /** The response for a key that exists or is missing. Unlike an entry of the client, it names the key's lease. */
+    private static Answer read(Session root, String key) throws InterruptedException {
+        try (ApiClient stores = root.stores()) {
+            Answer response = stores.send(Call.get(Paths.key(key)));
+            if (!response.ok() && !Problem.isNotFound(response)) {
+                throw Problem.of(response);
+            }
+            return response;
+        }
+    }
+
+    /** A put without the key's lease would make the key permanent. A put with a lease stores no content type. */
+    private static WriteOptions replacing(Answer stored, WriteOptions options, boolean hasTtl) {
+        WriteOptions unchanged = options.ifRevision(stored.revision());
+        String lease = stored.header("Ashlar-Lease");
+        return lease.isEmpty() || hasTtl
+                ? unchanged.contentType(stored.header("Content-Type"))
+                : unchanged.lease(lease);
     }
 
     private static int write(
