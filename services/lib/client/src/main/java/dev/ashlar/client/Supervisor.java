@@ -29,6 +29,7 @@ final class Supervisor {
 
     private final String name;
     private final Set<Supervisor> running;
+    private final Duration closeLimit;
     private final CountDownLatch succeededOrClosed = new CountDownLatch(1);
     private volatile Thread thread;
     private volatile RuntimeException failure;
@@ -45,8 +46,14 @@ final class Supervisor {
      * @param running the supervisors that the client stops when it is closed
      */
     Supervisor(String name, Set<Supervisor> running) {
+        this(name, running, CLOSE_LIMIT);
+    }
+
+    /** @param closeLimit how long {@link #close} waits for the task */
+    Supervisor(String name, Set<Supervisor> running, Duration closeLimit) {
         this.name = name;
         this.running = running;
+        this.closeLimit = closeLimit;
     }
 
     void start(Task task) {
@@ -178,7 +185,7 @@ final class Supervisor {
     void close() {
         stop();
         if (!isOwnThread()) {
-            Threads.join(thread, CLOSE_LIMIT);
+            Threads.join(thread, closeLimit);
             if (thread.isAlive()) {
                 Log.get().log(Level.WARNING, () -> "The " + name + " is closed, but its listener has not returned");
                 Optional.ofNullable(held).ifPresent(Hold::close);
