@@ -27,12 +27,21 @@ public record Secrets(Path directory, Map<String, String> tokens) {
     public static Secrets make(Path directory, String... wanted) throws IOException, InterruptedException {
         List<String> arguments = new ArrayList<>(List.of(directory.toString(), "root:admin"));
         arguments.addAll(List.of(wanted));
-        return new Secrets(
-                directory,
-                run("auth/make-tokens", arguments)
-                        .lines()
-                        .map(line -> line.split(": "))
-                        .collect(Collectors.toMap(words -> words[0], words -> words[1])));
+        return new Secrets(directory, makeTokens(arguments));
+    }
+
+    /** Replaces tokens in the file of the running cluster, and returns the new texts by their names. */
+    public Map<String, String> rotate(String... names) throws IOException, InterruptedException {
+        List<String> arguments = new ArrayList<>(List.of("--rotate", directory.toString()));
+        arguments.addAll(List.of(names));
+        return makeTokens(arguments);
+    }
+
+    private static Map<String, String> makeTokens(List<String> arguments) throws IOException, InterruptedException {
+        return run("auth/make-tokens", arguments)
+                .lines()
+                .map(line -> line.split(": "))
+                .collect(Collectors.toMap(words -> words[0], words -> words[1]));
     }
 
     /** Directory with the cluster's authority and certificate. */
@@ -41,7 +50,7 @@ public record Secrets(Path directory, Map<String, String> tokens) {
     }
 
     /** Directory that declares keyspaces, if it exists when the cluster starts. */
-    Path keyspaces() {
+    public Path keyspaces() {
         return directory.resolve("keyspaces");
     }
 
