@@ -51,7 +51,8 @@ public final class Application implements AutoCloseable {
             Optional<HeldLock> term = election.leadership();
             assertThat(term).isPresent();
             client.put(key("config/a"), value, WriteOptions.NONE.holding(term.get()));
-            try (HeldLock lock = client.lock(key("lock"), TTL, LocalCluster.WAIT_MAX).orElseThrow()) {
+            try (HeldLock lock =
+                    client.lock(key("lock"), TTL, LocalCluster.WAIT_MAX).orElseThrow()) {
                 client.put(key("config/b"), value, WriteOptions.NONE.holding(lock));
             }
         });
