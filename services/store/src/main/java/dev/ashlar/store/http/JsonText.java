@@ -1,64 +1,118 @@
 package dev.ashlar.store.http;
 
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.io.Writer;
 
-/** JSON written by hand: for the hot path, and for the few places where an object mapper would be a detour. Pure. */
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.SerializableString;
+import com.fasterxml.jackson.core.io.CharacterEscapes;
+import com.fasterxml.jackson.core.io.SerializedString;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+
+import dev.ashlar.common.error.ErrorCode;
+
+/** Builds the JSON of responses with Jackson's generator, which needs no reflection. Thread-safe. */
 public final class JsonText {
-    private static final char[] HEX = "0123456789abcdef".toCharArray();
+    private static final JsonFactory FACTORY = new JsonFactoryBuilder()
+            .characterEscapes(new Escapes())
+            .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+            .rootValueSeparator((SerializableString) null)
+            .build();
+
+    /** Code that writes to a generator. */
+    @FunctionalInterface
+    public interface Content {
+        void writeTo(JsonGenerator json) throws IOException;
+    }
 
     private JsonText() {}
 
-    /** The answer of a write. */
-    static byte[] written(String key, long revision, int shard) {
-        StringBuilder out = new StringBuilder(key.length() + 64).append("{\"key\":");
-        quote(out, key);
-        return out.append(",\"revision\":")
-                .append(revision)
-                .append(",\"shard\":")
-                .append(shard)
-                .append("}\n")
-                .toString()
-                .getBytes(StandardCharsets.UTF_8);
+    /** A response body: one object with these fields, and a line feed. */
+    public static String object(Content fields) {
+        StringBuilder out = new StringBuilder(128);
+        appendObject(out, fields);
+        return out.append('\n').toString();
     }
 
-    /** A string in quotes. */
-    public static void quote(StringBuilder out, String text) {
-        out.append('"');
-        if (needsNoEscape(text)) {
-            out.append(text).append('"');
-            return;
-        }
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"' -> out.append("\\\"");
-                case '\\' -> out.append("\\\\");
-                case '\n' -> out.append("\\n");
-                case '\r' -> out.append("\\r");
-                case '\t' -> out.append("\\t");
-                default -> {
-                    if (c < 0x20 || c == 0x7f || c == 0x2028 || c == 0x2029) {
-                        out.append("\\u")
-                                .append(HEX[c >> 12])
-                                .append(HEX[c >> 8 & 15])
-                                .append(HEX[c >> 4 & 15])
-                                .append(HEX[c & 15]);
-                    } else {
-                        out.append(c);
-                    }
-                }
-            }
-        }
-        out.append('"');
+    /** Fields without the braces of an object, to be added to a problem. */
+    public static String members(Content fields) {
+        StringBuilder out = new StringBuilder();
+        appendObject(out, fields);
+        return out.substring(1, out.length() - 1);
     }
 
-    private static boolean needsNoEscape(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c < ' ' || c > '~' || c == '"' || c == '\\') {
-                return false;
-            }
+    public static void appendObject(StringBuilder out, Content fields) {
+        append(out, json -> {
+            json.writeStartObject();
+            fields.writeTo(json);
+            json.writeEndObject();
+        });
+    }
+
+    /** Appends any number of values, with nothing between them. The generator buffers its text until a flush or the end. */
+    public static void append(StringBuilder out, Content values) {
+        try (JsonGenerator json = FACTORY.createGenerator(new BuilderWriter(out))) {
+            values.writeTo(json);
+        } catch (IOException bug) {
+            throw new UncheckedIOException(bug);
         }
-        return true;
+    }
+
+    /** Writes the fields of an error that is part of a batch or a stream, and so has no status line of its own. */
+    public static void error(JsonGenerator json, ErrorCode code, String detail) throws IOException {
+        json.writeStringField("code", code.code());
+        json.writeStringField("detail", detail);
+    }
+
+    /** The escapes of released responses. U+2028 and U+2029 are escaped because some clients split lines at them. */
+    @SuppressWarnings("serial") // Never serialized.
+    private static final class Escapes extends CharacterEscapes {
+        private static final SerializableString LINE_SEPARATOR = new SerializedString("\\u2028");
+        private static final SerializableString PARAGRAPH_SEPARATOR = new SerializedString("\\u2029");
+
+        private final int[] ascii = standardAsciiEscapesForJSON();
+
+        Escapes() {
+            ascii['\b'] = ESCAPE_STANDARD;
+            ascii['\f'] = ESCAPE_STANDARD;
+            ascii[0x7f] = ESCAPE_STANDARD;
+        }
+
+        @Override
+        public int[] getEscapeCodesForAscii() {
+            return ascii;
+        }
+
+        @Override
+        public SerializableString getEscapeSequence(int character) {
+            return switch (character) {
+                case 0x2028 -> LINE_SEPARATOR;
+                case 0x2029 -> PARAGRAPH_SEPARATOR;
+                default -> null;
+            };
+        }
+    }
+
+    /** A writer that appends to the caller's builder, which {@link java.io.StringWriter} cannot. */
+    private static final class BuilderWriter extends Writer {
+        private final StringBuilder out;
+
+        BuilderWriter(StringBuilder out) {
+            this.out = out;
+        }
+
+        @Override
+        public void write(char[] characters, int offset, int length) {
+            out.append(characters, offset, length);
+        }
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public void close() {}
     }
 }

@@ -1,5 +1,6 @@
 package dev.ashlar.store.http;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -7,6 +8,7 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
@@ -81,7 +83,7 @@ public class LeaseRoute {
                 Method.LEASE_GRANT,
                 grant,
                 LeaseGrantResponse.parser(),
-                lease -> calls.json(request, 201, json(lease.getID(), lease.getTTL(), "")));
+                lease -> calls.json(request, 201, JsonText.object(json -> writeLease(json, lease.getID(), lease.getTTL()))));
     }
 
     private void renew(RoutingContext routing, KeyScope scope) {
@@ -95,7 +97,7 @@ public class LeaseRoute {
             if (lease.getTTL() <= 0) {
                 throw LeaseCalls.notFound();
             }
-            calls.json(request, 200, json(lease.getID(), lease.getTTL(), ""));
+            calls.json(request, 200, JsonText.object(json -> writeLease(json, lease.getID(), lease.getTTL())));
         });
     }
 
@@ -110,9 +112,13 @@ public class LeaseRoute {
             if (lease.getTTL() < 0) {
                 throw LeaseCalls.notFound();
             }
-            String state =
-                    ",\"expires_in_ms\":" + lease.getTTL() * SECOND_MS + (withKeys ? keys(lease.getKeysList()) : "");
-            calls.json(request, 200, json(lease.getID(), lease.getGrantedTTL(), state));
+            calls.json(request, 200, JsonText.object(json -> {
+                writeLease(json, lease.getID(), lease.getGrantedTTL());
+                json.writeNumberField("expires_in_ms", lease.getTTL() * SECOND_MS);
+                if (withKeys) {
+                    writeKeys(json, lease.getKeysList());
+                }
+            }));
         });
     }
 
@@ -151,19 +157,23 @@ public class LeaseRoute {
         return LeaseCalls.id(routing.pathParam("id"));
     }
 
-    private static String json(long lease, long ttlS, String furtherFields) {
-        return "{\"id\":\"" + LeaseCalls.text(lease) + "\",\"ttl_ms\":" + ttlS * SECOND_MS + furtherFields + "}\n";
+    private static void writeLease(JsonGenerator json, long lease, long ttlS) throws IOException {
+        json.writeStringField("id", LeaseCalls.text(lease));
+        json.writeNumberField("ttl_ms", ttlS * SECOND_MS);
     }
 
-    /** The first keys that the HTTP API can name, and whether the lease has others. */
-    private static String keys(List<ByteString> all) {
+    /** Writes the first keys that are valid keys of the HTTP API, and whether the lease has others. */
+    private static void writeKeys(JsonGenerator json, List<ByteString> all) throws IOException {
         List<String> listed = all.stream()
                 .map(key -> Keys.nameOf(key.toByteArray()))
                 .filter(name -> !name.isEmpty())
                 .limit(LISTED_KEYS_MAX)
                 .toList();
-        StringBuilder out = new StringBuilder();
-        listed.forEach(key -> JsonText.quote(out.append(out.isEmpty() ? "" : ","), key));
-        return ",\"keys\":[" + out + "],\"more\":" + (listed.size() < all.size());
+        json.writeArrayFieldStart("keys");
+        for (String key : listed) {
+            json.writeString(key);
+        }
+        json.writeEndArray();
+        json.writeBooleanField("more", listed.size() < all.size());
     }
 }

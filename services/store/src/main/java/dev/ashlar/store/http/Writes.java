@@ -1,5 +1,6 @@
 package dev.ashlar.store.http;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import jakarta.inject.Inject;
@@ -81,7 +82,7 @@ public class Writes {
                     response.headers()
                             .set(HttpHeaders.ETAG, etag(written.revision()))
                             .set(HttpHeaders.CONTENT_TYPE, Headers.JSON);
-                    exchange.end(JsonText.written(exchange.key(), written.revision(), exchange.shard()));
+                    exchange.end(body(exchange.key(), written.revision(), exchange.shard()));
                 }
             }
             case KvResult.Deleted deleted -> {
@@ -97,6 +98,15 @@ public class Writes {
             case KvResult.Raised other -> throw otherCommand(other);
             case KvResult.HeldLocks other -> throw otherCommand(other);
         }
+    }
+
+    private static byte[] body(String key, long revision, int shard) {
+        String body = JsonText.object(json -> {
+            json.writeStringField("key", key);
+            json.writeNumberField("revision", revision);
+            json.writeNumberField("shard", shard);
+        });
+        return body.getBytes(StandardCharsets.UTF_8);
     }
 
     private static IllegalStateException otherCommand(KvResult result) {

@@ -7,8 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 class JsonTextTest {
     @Test
     void escapesWhatJsonAndLinesCannotHold() {
-        StringBuilder out = new StringBuilder();
-        JsonText.quote(out, "a\"b\\c\n\u0000\u2028€😀");
-        assertThat(out).hasToString("\"a\\\"b\\\\c\\n\\u0000\\u2028€😀\"");
+        String text = "a\"b\\c\n\t\u0000\b\f\u001b\u007f\u2028\u2029/€😀";
+
+        assertThat(JsonText.object(json -> json.writeStringField("key", text)))
+                .isEqualTo("{\"key\":\"a\\\"b\\\\c\\n\\t\\u0000\\u0008\\u000c\\u001b\\u007f\\u2028\\u2029/€😀\"}\n");
+    }
+
+    @Test
+    void valuesAreBase64WithoutLineBreaks() {
+        assertThat(JsonText.members(json -> json.writeBinaryField("value", new byte[301])))
+                .isEqualTo("\"value\":\"" + "A".repeat(402) + "==\"");
     }
 }

@@ -1,7 +1,11 @@
 package dev.ashlar.store.http.command;
 
+import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+
+import com.fasterxml.jackson.core.JsonGenerator;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
@@ -18,6 +22,12 @@ import dev.ashlar.store.kv.row.ContentTypes;
 final class BatchItem {
     static final Set<String> FIELDS =
             Set.of("op", "key", "value", "text", "content_type", "ttl", "revision", "absent", "idempotency_key");
+
+    record Result(BatchPipe.Origin origin, Outcome outcome) {
+        boolean isFailure() {
+            return status(outcome) >= 400;
+        }
+    }
 
     private BatchItem() {}
 
@@ -64,7 +74,7 @@ final class BatchItem {
     }
 
     /** The status that the same write would have alone. */
-    static int status(Outcome outcome) {
+    private static int status(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Failed(ApiException problem) -> problem.code().status();
             case Outcome.Applied(KvResult.Written written) -> written.created() ? 201 : 200;
@@ -77,45 +87,61 @@ final class BatchItem {
         };
     }
 
-    /** The answer of an item, without a line end. One that failed names its line. */
-    static void answer(StringBuilder out, BatchPipe.Origin origin, Outcome outcome) {
-        int status = status(outcome);
-        out.append("{\"status\":").append(status);
-        if (status >= 400 && origin.line() > 0) {
-            out.append(",\"line\":").append(origin.line());
+    /** The body of the response to a JSON batch. */
+    static String document(List<Result> results) {
+        return JsonText.object(json -> {
+            json.writeArrayFieldStart("items");
+            for (Result result : results) {
+                write(json, result);
+            }
+            json.writeEndArray();
+            json.writeNumberField("failed", results.stream().filter(Result::isFailure).count());
+        });
+    }
+
+    /** Lines of the response to a streamed batch. */
+    static String lines(List<Result> results) {
+        StringBuilder out = new StringBuilder();
+        JsonText.append(out, json -> {
+            for (Result result : results) {
+                write(json, result);
+                json.writeRaw('\n');
+            }
+        });
+        return out.toString();
+    }
+
+    private static void write(JsonGenerator json, Result result) throws IOException {
+        BatchPipe.Origin origin = result.origin();
+        json.writeStartObject();
+        json.writeNumberField("status", status(result.outcome()));
+        if (result.isFailure() && origin.line() > 0) {
+            json.writeNumberField("line", origin.line());
         }
         if (!origin.key().isEmpty()) {
-            out.append(",\"key\":");
-            JsonText.quote(out, origin.key());
+            json.writeStringField("key", origin.key());
         }
-        switch (outcome) {
-            case Outcome.Applied(KvResult.Written written) ->
-                out.append(",\"revision\":").append(written.revision());
-            case Outcome.Applied(KvResult.Deleted deleted) ->
-                out.append(",\"revision\":").append(deleted.revision());
+        switch (result.outcome()) {
+            case Outcome.Applied(KvResult.Written written) -> json.writeNumberField("revision", written.revision());
+            case Outcome.Applied(KvResult.Deleted deleted) -> json.writeNumberField("revision", deleted.revision());
             case Outcome.Applied(KvResult.NotFound notFound) ->
-                problem(out, ErrorCode.NOT_FOUND, "there is no such key");
+                JsonText.error(json, ErrorCode.NOT_FOUND, "there is no such key");
             case Outcome.Applied(KvResult.PreconditionFailed failed) -> {
                 if (failed.exists()) {
-                    out.append(",\"revision\":").append(failed.currentRevision());
+                    json.writeNumberField("revision", failed.currentRevision());
                 }
-                problem(
-                        out,
+                JsonText.error(
+                        json,
                         ErrorCode.REVISION_MISMATCH,
                         failed.exists()
                                 ? "the key exists at revision " + failed.currentRevision()
                                 : "there is no such key");
             }
-            case Outcome.Applied(KvResult.Rejected(ErrorCode code, String detail)) -> problem(out, code, detail);
-            case Outcome.Failed(ApiException problem) -> problem(out, problem.code(), problem.getMessage());
+            case Outcome.Applied(KvResult.Rejected(ErrorCode code, String detail)) -> JsonText.error(json, code, detail);
+            case Outcome.Failed(ApiException problem) -> JsonText.error(json, problem.code(), problem.getMessage());
             case Outcome.Applied(KvResult other) ->
                 throw new IllegalStateException("an item got the unexpected result " + other);
         }
-        out.append('}');
-    }
-
-    private static void problem(StringBuilder out, ErrorCode code, String detail) {
-        out.append(",\"code\":\"").append(code.code()).append("\",\"detail\":");
-        JsonText.quote(out, detail);
+        json.writeEndObject();
     }
 }

@@ -131,7 +131,7 @@ public class BatchRoute {
             }
         }
         if (items.isEmpty()) {
-            calls.json(request, 200, "{\"items\":[],\"failed\":0}\n");
+            calls.json(request, 200, BatchItem.document(List.of()));
             return;
         }
         boolean isLimited = !valueLimit.exempts(request, body, items);
@@ -180,26 +180,20 @@ public class BatchRoute {
     /** A batch that is answered as one document. */
     private final class Document {
         private final HttpServerRequest request;
-        private final StringBuilder out = new StringBuilder("{\"items\":[");
+        private final List<BatchItem.Result> results = new ArrayList<>();
         private final BatchPipe pipe = new BatchPipe(commands::submit, this::answer, () -> {});
-        private int missing;
-        private int failed;
+        private final int items;
 
         Document(HttpServerRequest request, int items) {
             this.request = request;
-            this.missing = items;
+            this.items = items;
         }
 
         private void answer(BatchPipe.Origin origin, Outcome outcome) {
-            BatchItem.answer(out, origin, outcome);
-            failed += BatchItem.status(outcome) >= 400 ? 1 : 0;
-            if (--missing > 0) {
-                out.append(',');
-            } else {
-                calls.json(
-                        request,
-                        failed == 0 ? 200 : 207,
-                        out.append("],\"failed\":").append(failed).append("}\n").toString());
+            results.add(new BatchItem.Result(origin, outcome));
+            if (results.size() == items) {
+                int status = results.stream().anyMatch(BatchItem.Result::isFailure) ? 207 : 200;
+                calls.json(request, status, BatchItem.document(results));
             }
         }
     }
@@ -212,7 +206,7 @@ public class BatchRoute {
         private final Optional<FencingToken> fence;
         private final Lines lines = new Lines(LINE_BYTES_MAX);
         private final BatchPipe pipe = new BatchPipe(commands::submit, this::answer, this::flush);
-        private StringBuilder out = new StringBuilder();
+        private final List<BatchItem.Result> unsent = new ArrayList<>();
         private final Account account;
         private final Reservation memory;
         private boolean begun;
@@ -288,17 +282,16 @@ public class BatchRoute {
         }
 
         private void answer(BatchPipe.Origin origin, Outcome outcome) {
-            BatchItem.answer(out, origin, outcome);
-            out.append('\n');
+            unsent.add(new BatchItem.Result(origin, outcome));
         }
 
         private void flush() {
             if (over) {
                 return;
             }
-            if (!out.isEmpty()) {
-                response.write(Buffer.buffer(out.toString()));
-                out = new StringBuilder();
+            if (!unsent.isEmpty()) {
+                response.write(Buffer.buffer(BatchItem.lines(unsent)));
+                unsent.clear();
             }
             if (ended && pipe.isEmpty()) {
                 response.end();

@@ -1,7 +1,10 @@
 package dev.ashlar.store.http.command;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+
+import com.fasterxml.jackson.core.JsonGenerator;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
@@ -43,51 +46,46 @@ final class LockJson {
     }
 
     static String held(KvCommand.Lock lock, KvResult.LockHeld held, int shard) {
-        StringBuilder out = new StringBuilder("{\"name\":");
-        JsonText.quote(out, lock.name());
-        out.append(",\"owner\":");
-        JsonText.quote(out, lock.owner());
-        return out.append(",\"fencing_token\":")
-                .append(held.token())
-                .append(",\"acquired\":")
-                .append(held.acquired())
-                .append(",\"ttl_ms\":")
-                .append(lock.ttlMs())
-                .append(",\"shard\":")
-                .append(shard)
-                .append("}\n")
-                .toString();
+        return JsonText.object(json -> {
+            json.writeStringField("name", lock.name());
+            json.writeStringField("owner", lock.owner());
+            json.writeNumberField("fencing_token", held.token());
+            json.writeBooleanField("acquired", held.acquired());
+            json.writeNumberField("ttl_ms", lock.ttlMs());
+            json.writeNumberField("shard", shard);
+        });
     }
 
     static String list(List<HeldLock> locks, boolean more) {
-        StringBuilder out = new StringBuilder("{\"items\":[");
-        for (HeldLock lock : locks) {
-            out.append(out.charAt(out.length() - 1) == '[' ? "{\"name\":" : ",{\"name\":");
-            JsonText.quote(out, lock.name());
-            out.append(',').append(holder(lock.holder())).append('}');
-        }
-        return out.append("],\"more\":").append(more).append("}\n").toString();
+        return JsonText.object(json -> {
+            json.writeArrayFieldStart("items");
+            for (HeldLock lock : locks) {
+                json.writeStartObject();
+                json.writeStringField("name", lock.name());
+                writeHolder(json, lock.holder());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            json.writeBooleanField("more", more);
+        });
     }
 
     static String holder(String name, LockHolder held, int shard) {
-        StringBuilder out = new StringBuilder("{\"name\":");
-        JsonText.quote(out, name);
-        return out.append(',')
-                .append(holder(held))
-                .append(",\"shard\":")
-                .append(shard)
-                .append("}\n")
-                .toString();
+        return JsonText.object(json -> {
+            json.writeStringField("name", name);
+            writeHolder(json, held);
+            json.writeNumberField("shard", shard);
+        });
     }
 
-    /** What a refusal says beside the problem: who holds it, and for how long at most. */
+    /** The extra members of the problem {@code locked}: who holds the lock, and for how long at most. */
     static String holder(LockHolder held) {
-        StringBuilder out = new StringBuilder("\"owner\":");
-        JsonText.quote(out, held.owner());
-        return out.append(",\"fencing_token\":")
-                .append(held.token())
-                .append(",\"expires_in_ms\":")
-                .append(held.leftMs())
-                .toString();
+        return JsonText.members(json -> writeHolder(json, held));
+    }
+
+    private static void writeHolder(JsonGenerator json, LockHolder held) throws IOException {
+        json.writeStringField("owner", held.owner());
+        json.writeNumberField("fencing_token", held.token());
+        json.writeNumberField("expires_in_ms", held.leftMs());
     }
 }

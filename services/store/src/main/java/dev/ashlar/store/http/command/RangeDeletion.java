@@ -18,6 +18,7 @@ import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.audit.AuditLog;
 import dev.ashlar.store.audit.KeySpan;
+import dev.ashlar.store.http.JsonText;
 import dev.ashlar.store.http.KeyScope;
 import dev.ashlar.store.http.KeyScopes;
 
@@ -91,7 +92,10 @@ public class RangeDeletion {
         @Override
         public void deleted(long keys, boolean atomic) {
             audit.rangeDeleted(actor, keyspace, range, keys);
-            calls.json(request, 200, "{\"deleted\":" + keys + ",\"atomic\":" + atomic + "}\n");
+            calls.json(request, 200, JsonText.object(json -> {
+json.writeNumberField("deleted", keys);
+json.writeBooleanField("atomic", atomic);
+}));
         }
 
         @Override

@@ -18,6 +18,7 @@ import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.audit.AuditLog;
 import dev.ashlar.store.forward.command.CommandCall;
+import dev.ashlar.store.http.JsonText;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.row.KeyTableStatus;
@@ -60,7 +61,7 @@ public class RestoreStepsRoute {
         Actor actor = audit.actor(request);
         submit(request, calls.shards(map), raise, _ -> {
             audit.event("restore_started", actor, "raise the revisions above " + raise.revision());
-            calls.json(request, 200, "{\"above\":" + raise.revision() + "}\n");
+            calls.json(request, 200, JsonText.object(json -> json.writeNumberField("above", raise.revision())));
         });
     }
 
@@ -76,7 +77,10 @@ public class RestoreStepsRoute {
                     isClosed ? "keys_closed" : "keys_opened",
                     actor,
                     (isClosed ? "close" : "open") + " the keys of /v1/kv to clients");
-            calls.json(request, 200, "{\"closed\":" + isClosed + ",\"revision\":" + revision + "}\n");
+            calls.json(request, 200, JsonText.object(json -> {
+json.writeBooleanField("closed", isClosed);
+json.writeNumberField("revision", revision);
+}));
         };
         // Shard 0 has the keyspaces and may refuse, so it goes first: no other shard has changed then.
         submit(request, 1, closing, shards == 1 ? respond : _ -> submit(request, shards, closing, respond));

@@ -1,10 +1,12 @@
 package dev.ashlar.store.http.command;
 
+import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+
+import com.fasterxml.jackson.core.JsonGenerator;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.store.http.JsonFields;
@@ -92,54 +94,47 @@ final class TxnJson {
 
     static String answer(KvCommand.Txn txn, KvResult.TxnDone done) {
         List<TxnOp> steps = done.succeeded() ? txn.then() : txn.otherwise();
-        StringBuilder out = new StringBuilder(64 + 64 * steps.size());
-        out.append("{\"succeeded\":").append(done.succeeded()).append(",\"results\":[");
-        for (int i = 0; i < steps.size(); i++) {
-            out.append(i > 0 ? "," : "");
-            result(out, steps.get(i).key(), done.results().get(i));
-        }
-        return out.append("],\"revision\":")
-                .append(done.revision())
-                .append("}\n")
-                .toString();
+        return JsonText.object(json -> {
+            json.writeBooleanField("succeeded", done.succeeded());
+            json.writeArrayFieldStart("results");
+            for (int i = 0; i < steps.size(); i++) {
+                writeResult(json, steps.get(i).key(), done.results().get(i));
+            }
+            json.writeEndArray();
+            json.writeNumberField("revision", done.revision());
+        });
     }
 
-    private static void result(StringBuilder out, String key, TxnResult result) {
-        out.append("{\"op\":\"")
-                .append(
-                        switch (result) {
-                            case TxnResult.Got got -> "get";
-                            case TxnResult.Written written -> "put";
-                            case TxnResult.Deleted deleted -> "delete";
-                        })
-                .append("\",\"key\":");
-        JsonText.quote(out, key);
+    private static void writeResult(JsonGenerator json, String key, TxnResult result) throws IOException {
+        json.writeStartObject();
+        json.writeStringField(
+                "op",
+                switch (result) {
+                    case TxnResult.Got got -> "get";
+                    case TxnResult.Written written -> "put";
+                    case TxnResult.Deleted deleted -> "delete";
+                });
+        json.writeStringField("key", key);
         switch (result) {
             case TxnResult.Got(Optional<Item> item) -> {
-                out.append(",\"found\":").append(item.isPresent());
-                item.ifPresent(found -> item(out, found));
+                json.writeBooleanField("found", item.isPresent());
+                if (item.isPresent()) {
+                    json.writeBinaryField("value", item.get().value());
+                    json.writeNumberField("revision", item.get().revision());
+                    json.writeStringField("content_type", item.get().contentType());
+                }
             }
-            case TxnResult.Written(long revision, boolean created) ->
-                out.append(",\"revision\":")
-                        .append(revision)
-                        .append(",\"created\":")
-                        .append(created);
+            case TxnResult.Written(long revision, boolean created) -> {
+                json.writeNumberField("revision", revision);
+                json.writeBooleanField("created", created);
+            }
             case TxnResult.Deleted(long revision) -> {
-                out.append(",\"deleted\":").append(revision > 0);
+                json.writeBooleanField("deleted", revision > 0);
                 if (revision > 0) {
-                    out.append(",\"revision\":").append(revision);
+                    json.writeNumberField("revision", revision);
                 }
             }
         }
-        out.append('}');
-    }
-
-    private static void item(StringBuilder out, Item item) {
-        out.append(",\"value\":\"")
-                .append(Base64.getEncoder().encodeToString(item.value()))
-                .append("\",\"revision\":")
-                .append(item.revision())
-                .append(",\"content_type\":");
-        JsonText.quote(out, item.contentType());
+        json.writeEndObject();
     }
 }

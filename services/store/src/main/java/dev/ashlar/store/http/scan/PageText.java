@@ -42,12 +42,16 @@ final class PageText {
         return page;
     }
 
-    /** The end of the text, to append to. Always the same builder; ask for it between whole characters, and for each item. */
+    /** The builder to append to. It is the same one for the whole page. */
     StringBuilder text() {
+        return text;
+    }
+
+    /** Keeps the builder short. Must be called after each item, when the text ends with a whole character. */
+    void endItem() {
         if (text.length() >= TEXT_CHARS_MAX) {
             endOfText();
         }
-        return text;
     }
 
     /** Appends a value as base64, without quotes. */

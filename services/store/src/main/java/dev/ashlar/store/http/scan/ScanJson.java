@@ -1,8 +1,10 @@
 package dev.ashlar.store.http.scan;
 
-import java.util.Base64;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+
+import com.fasterxml.jackson.core.JsonGenerator;
 
 import dev.ashlar.store.http.JsonText;
 import dev.ashlar.store.kv.KeyHistory;
@@ -13,103 +15,110 @@ import dev.ashlar.store.kv.scan.ScanPage;
 final class ScanJson {
     private ScanJson() {}
 
-    /** @param nowMs by the clock that the items expire by */
+    /** @param nowMs the current time on the clock by which the items expire */
     static PageText page(ScanPage found, Optional<String> cursor, boolean keysOnly, long nowMs) {
-        List<Item> items = found.items();
         PageText page = new PageText();
-        StringBuilder out = page.text().append("{\"items\":[");
-        for (int i = 0; i < items.size(); i++) {
-            if (i > 0) {
-                out.append(',');
+        JsonText.appendObject(page.text(), json -> {
+            json.writeArrayFieldStart("items");
+            for (Item item : found.items()) {
+                writeItem(json, page, item, keysOnly, nowMs);
             }
-            item(page, items.get(i), keysOnly, nowMs);
-        }
-        out.append("],\"cursor\":");
-        cursor.ifPresentOrElse(text -> JsonText.quote(out, text), () -> out.append("null"));
-        out.append(found.omits() ? ",\"omitted\":true}\n" : "}\n");
+            json.writeEndArray();
+            json.writeStringField("cursor", cursor.orElse(null));
+            if (found.omits()) {
+                json.writeBooleanField("omitted", true);
+            }
+        });
+        page.text().append('\n');
         return page.end();
     }
 
     static PageText lines(List<Item> items, boolean keysOnly, long nowMs) {
         PageText page = new PageText();
-        for (Item item : items) {
-            item(page, item, keysOnly, nowMs);
-            page.text().append('\n');
-        }
+        JsonText.append(page.text(), json -> {
+            for (Item item : items) {
+                writeItem(json, page, item, keysOnly, nowMs);
+                json.writeRaw('\n');
+            }
+        });
         return page.end();
     }
 
-    private static void item(PageText page, Item item, boolean keysOnly, long nowMs) {
-        StringBuilder out = page.text().append("{\"key\":");
-        JsonText.quote(out, item.key());
+    private static void writeItem(JsonGenerator json, PageText page, Item item, boolean keysOnly, long nowMs)
+            throws IOException {
+        json.writeStartObject();
+        json.writeStringField("key", item.key());
         if (!keysOnly) {
-            out.append(",\"value\":\"");
+            // The value bypasses the generator, since the page encodes a large value only while it is sent.
+            json.writeFieldName("value");
+            json.writeRawValue("\"");
+            json.flush();
             page.value(item.value());
-            out.append('"');
+            json.writeRaw('"');
         }
-        out.append(",\"revision\":").append(item.revision()).append(",\"content_type\":");
-        JsonText.quote(out, item.contentType());
+        json.writeNumberField("revision", item.revision());
+        json.writeStringField("content_type", item.contentType());
         if (item.expiresAtMs() != 0) {
-            out.append(item.isLeased() ? ",\"lease_expires_in_ms\":" : ",\"expires_in_ms\":")
-                    .append(Math.max(0, item.expiresAtMs() - nowMs));
+            json.writeNumberField(
+                    item.isLeased() ? "lease_expires_in_ms" : "expires_in_ms", Math.max(0, item.expiresAtMs() - nowMs));
         }
-        out.append('}');
+        json.writeEndObject();
+        json.flush();
+        page.endItem();
     }
 
     /** The latest changes of a key, newest first. */
     static String history(String key, KeyHistory history, int shard) {
-        StringBuilder out = new StringBuilder("{\"key\":");
-        JsonText.quote(out, key);
-        return changes(out, history, false, shard).append("}\n").toString();
+        return JsonText.object(json -> {
+            json.writeStringField("key", key);
+            writeChanges(json, history, false, shard);
+        });
     }
 
-    /** The latest changes of the keys of a shard that begin with a prefix, newest first. */
+    /** The latest changes of a shard's keys that begin with a prefix, newest first. */
     static String changes(String prefix, KeyHistory history, int shard, int shards) {
-        StringBuilder out = new StringBuilder("{\"prefix\":");
-        JsonText.quote(out, prefix);
-        return changes(out, history, true, shard)
-                .append(",\"shards\":")
-                .append(shards)
-                .append("}\n")
-                .toString();
+        return JsonText.object(json -> {
+            json.writeStringField("prefix", prefix);
+            writeChanges(json, history, true, shard);
+            json.writeNumberField("shards", shards);
+        });
     }
 
-    private static StringBuilder changes(StringBuilder out, KeyHistory history, boolean withKeys, int shard) {
-        out.append(",\"items\":[");
+    private static void writeChanges(JsonGenerator json, KeyHistory history, boolean withKeys, int shard)
+            throws IOException {
+        json.writeArrayFieldStart("items");
         for (KeyHistory.Change change : history.changes()) {
-            out.append(out.charAt(out.length() - 1) == '[' ? "" : ",").append('{');
-            if (withKeys) {
-                out.append("\"key\":");
-                JsonText.quote(out, change.event().key());
-                out.append(',');
-            }
-            out.append("\"revision\":")
-                    .append(change.event().revision())
-                    .append(",\"at_ms\":")
-                    .append(change.atMs());
-            change.event()
-                    .item()
-                    .ifPresentOrElse(
-                            item -> value(out.append(",\"event\":\"put\""), item),
-                            () -> out.append(",\"event\":\"delete\""));
-            change.previous().ifPresent(item -> {
-                value(out.append(",\"previous\":{\"revision\":").append(item.revision()), item);
-                out.append('}');
-            });
-            out.append('}');
+            writeChange(json, change, withKeys);
         }
-        return out.append("],\"more\":")
-                .append(history.more())
-                .append(",\"since_ms\":")
-                .append(history.sinceMs())
-                .append(",\"shard\":")
-                .append(shard);
+        json.writeEndArray();
+        json.writeBooleanField("more", history.more());
+        json.writeNumberField("since_ms", history.sinceMs());
+        json.writeNumberField("shard", shard);
     }
 
-    private static void value(StringBuilder out, Item item) {
-        out.append(",\"value\":\"")
-                .append(Base64.getEncoder().encodeToString(item.value()))
-                .append("\",\"content_type\":");
-        JsonText.quote(out, item.contentType());
+    private static void writeChange(JsonGenerator json, KeyHistory.Change change, boolean withKey) throws IOException {
+        Optional<Item> item = change.event().item();
+        json.writeStartObject();
+        if (withKey) {
+            json.writeStringField("key", change.event().key());
+        }
+        json.writeNumberField("revision", change.event().revision());
+        json.writeNumberField("at_ms", change.atMs());
+        json.writeStringField("event", item.isPresent() ? "put" : "delete");
+        if (item.isPresent()) {
+            writeValue(json, item.get());
+        }
+        if (change.previous().isPresent()) {
+            json.writeObjectFieldStart("previous");
+            json.writeNumberField("revision", change.previous().get().revision());
+            writeValue(json, change.previous().get());
+            json.writeEndObject();
+        }
+        json.writeEndObject();
+    }
+
+    private static void writeValue(JsonGenerator json, Item item) throws IOException {
+        json.writeBinaryField("value", item.value());
+        json.writeStringField("content_type", item.contentType());
     }
 }

@@ -295,7 +295,7 @@ public class ScanRoute {
             Function<ScanPage, PageText> text =
                     page -> ScanJson.lines(page.items(), scan.keysOnly(), System.currentTimeMillis());
             merged(scan, Limits.STREAM_LEADER_WAIT_MS, text, (page, body) -> {
-                Optional<ApiException> refused = access.refusalNow(request, scope.path("/v1/kv"));
+                Optional<ApiException> refused = access.refusalNow(request, scope.path(HttpCall.SCAN.path()));
                 if (refused.isPresent()) {
                     refuse(refused.get());
                 } else if (page.items().isEmpty()) {
@@ -316,11 +316,7 @@ public class ScanRoute {
 
         /** The token is gone while its stream lasts: a last line says so, and the body ends without its last chunk. */
         private void refuse(ApiException refused) {
-            StringBuilder line = new StringBuilder("{\"code\":\"")
-                    .append(refused.code().code())
-                    .append("\",\"detail\":");
-            JsonText.quote(line, String.valueOf(refused.getMessage()));
-            response.write(line.append("}\n").toString())
+            response.write(JsonText.object(json -> JsonText.error(json, refused.code(), String.valueOf(refused.getMessage()))))
                     .onComplete(written -> request.connection().close());
             over();
         }

@@ -1,11 +1,14 @@
 package dev.ashlar.store.http.watch;
 
-import java.util.Base64;
+import java.io.IOException;
+
+import com.fasterxml.jackson.core.JsonGenerator;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.http.JsonText;
 import dev.ashlar.store.kv.history.HistoryEvent;
+import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.watch.Filter;
 
 /**
@@ -25,26 +28,30 @@ enum SseText implements Filter.Encoding {
     @Override
     public void event(StringBuilder out, int shard, HistoryEvent event, boolean isComplete, String cursor) {
         out.append("id: ").append(cursor).append("\nevent: ");
-        out.append(event.item().isPresent() ? "put" : "delete").append("\ndata: {\"key\":");
-        JsonText.quote(out, event.key());
-        out.append(",\"revision\":")
-                .append(event.revision())
-                .append(",\"shard\":")
-                .append(shard);
-        event.item().ifPresent(item -> {
-            out.append(",\"created\":").append(item.createRevision() == item.revision());
-            if (values) {
-                out.append(",\"value\":\"")
-                        .append(Base64.getEncoder().encodeToString(item.value()))
-                        .append('"');
+        out.append(event.item().isPresent() ? "put" : "delete").append("\ndata: ");
+        JsonText.appendObject(out, json -> {
+            json.writeStringField("key", event.key());
+            json.writeNumberField("revision", event.revision());
+            json.writeNumberField("shard", shard);
+            if (event.item().isPresent()) {
+                writeItem(json, event.item().get());
             }
-            // The changes of a keyspace have no content type.
-            if (!item.contentType().isEmpty()) {
-                out.append(",\"content_type\":");
-                JsonText.quote(out, item.contentType());
+            if (isComplete) {
+                json.writeBooleanField("complete", true);
             }
         });
-        out.append(isComplete ? ",\"complete\":true}\n\n" : "}\n\n");
+        out.append("\n\n");
+    }
+
+    private void writeItem(JsonGenerator json, Item item) throws IOException {
+        json.writeBooleanField("created", item.createRevision() == item.revision());
+        if (values) {
+            json.writeBinaryField("value", item.value());
+        }
+        // The changes of a keyspace have no content type.
+        if (!item.contentType().isEmpty()) {
+            json.writeStringField("content_type", item.contentType());
+        }
     }
 
     @Override
@@ -54,8 +61,11 @@ enum SseText implements Filter.Encoding {
 
     /** The first event: where the watch begins, and that events have the field {@code complete}, which 0.4.0 lacks. */
     static String open(String cursor) {
-        return "retry: 1000\nid: " + cursor + "\nevent: open\ndata: {\"cursor\":\"" + cursor
-                + "\",\"marks_complete\":true}\n\n";
+        String data = JsonText.object(json -> {
+            json.writeStringField("cursor", cursor);
+            json.writeBooleanField("marks_complete", true);
+        });
+        return "retry: 1000\nid: " + cursor + "\nevent: open\ndata: " + data + "\n";
     }
 
     /** The last event when the history has been forgotten, or the client is too slow. */
@@ -69,13 +79,7 @@ enum SseText implements Filter.Encoding {
     }
 
     private static String last(String name, ErrorCode code, String detail) {
-        StringBuilder out = new StringBuilder("event: ")
-                .append(name)
-                .append("\ndata: {\"code\":\"")
-                .append(code.code())
-                .append("\",\"detail\":");
-        JsonText.quote(out, detail);
-        return out.append("}\n\n").toString();
+        return "event: " + name + "\ndata: " + JsonText.object(json -> JsonText.error(json, code, detail)) + "\n";
     }
 
     static String comment(String text) {

@@ -42,6 +42,7 @@ class PageTextTest {
         for (int i = 0; i < 20_000; i++) {
             page.text().append("😀:");
             page.value(new byte[3]);
+            page.endItem();
         }
 
         assertThat(page.text().capacity()).isLessThan(64 << 10);
