@@ -28,7 +28,7 @@ import dev.ashlar.common.query.QueryString;
 import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.config.StoreConfig;
 
-/** Puts the access filter in front of all routes of the store, and says what they need. */
+/** Registers the routes that precede all others: the recorder, the access filter and admission control. */
 @Singleton
 public class AccessRoute {
     private final AccessFilter filter;
@@ -56,9 +56,7 @@ public class AccessRoute {
         count("slowed", filter, AccessFilter::slowed);
     }
 
-    /**
-     * Why a request that has passed, and whose response lasts, would be refused now. See {@link AccessFilter#refusalNow}.
-     */
+    /** Checks the token of a long-running request again. See {@link AccessFilter#refusalNow}. */
     public Optional<ApiException> refusalNow(HttpServerRequest request, String path) {
         return filter.refusalNow(request, path);
     }
@@ -72,12 +70,12 @@ public class AccessRoute {
         return filter.passesAgain(channel, authorization, need);
     }
 
-    /** Refuses what the token of a request does not permit now. See {@link AccessFilter#require}. */
+    /** Throws unless the request's token has a permission now. See {@link AccessFilter#require}. */
     public void require(HttpServerRequest request, Permission need) {
         filter.require(request, need);
     }
 
-    /** Whether the token of a request permits something. See {@link AccessFilter#permits}. */
+    /** Whether the request's token has a permission. See {@link AccessFilter#permits}. */
     public boolean permits(HttpServerRequest request, Permission need) {
         return filter.permits(request, need);
     }
@@ -122,7 +120,7 @@ public class AccessRoute {
         return prefix.isEmpty() ? QueryString.find(query, "key") : prefix;
     }
 
-    /** The settings of the store as {@link Access}. */
+    /** Produces the {@link Access} bean from the store's token and TLS settings. */
     @Singleton
     static class Setting {
         @Produces

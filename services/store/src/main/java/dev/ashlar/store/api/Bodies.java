@@ -27,26 +27,26 @@ public class Bodies {
     }
 
     /**
-     * Reads a whole body of at most {@code bytesMax} bytes; calls at most one of the two. On the event loop of the
-     * request.
+     * Reads a whole body of at most {@code bytesMax} bytes, and calls at most one of the two callbacks. Must be called
+     * on the event loop of the request.
      */
     public void read(HttpServerRequest request, int bytesMax, Consumer<byte[]> whole, Consumer<ApiException> refused) {
         reader.read(request, bytesMax, whole, refused);
     }
 
-    /** For a route that reads a body itself, piece by piece: throws when it would be misunderstood. */
+    /** For a route that streams its request body: throws if the body is compressed or partial. */
     public void check(HttpServerRequest request) {
         BodyForm.refusal(request).ifPresent(refused -> {
             throw refused;
         });
     }
 
-    /** For such a route, when it begins to read: lets a client go on that waits for 100 before it sends its body. */
-    public void invite(HttpServerRequest request) {
-        BodyReader.invite(request);
+    /** Sends {@code 100 Continue} if the client expects it. A route that streams its body calls this before reading. */
+    public void sendContinue(HttpServerRequest request) {
+        BodyReader.sendContinue(request);
     }
 
-    /** Answers that the request is refused although its body is not read: the connection ends with the answer. */
+    /** Sends an error response and discards the unread request body. A large body also closes the connection. */
     public void refuse(HttpServerRequest request, ApiException problem) {
         reader.refuse(request, refused -> ProblemAnswer.send(request, refused), problem);
     }

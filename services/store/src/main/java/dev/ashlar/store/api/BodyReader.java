@@ -21,35 +21,37 @@ import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
 
 /**
- * Reads the body of a request.
+ * Reads the body of a request within a size limit and the memory budget.
  *
  * <ol>
- *   <li>A Content-Length above the limit is refused before a byte is read; a chunked body as soon as it is longer.
- *   <li>The memory for the body and its parsed form is reserved first, and stays reserved until the response ends. A request
- *       waits for room. A chunked one reserves chunk by chunk; without room it waits for the most that it may need.
- *   <li>A slow body gives back the memory for what has not arrived, and reserves it chunk by chunk. If a chunk finds no room,
- *       the request waits again. It holds memory meanwhile, so only the time limit of that wait prevents a deadlock.
- *   <li>A body that ends early, or a client that goes away, leaves nothing behind: neither callback is called.
+ *   <li>A Content-Length above the limit is refused before a byte is read, and a chunked body as soon as it exceeds the
+ *       limit.
+ *   <li>Memory for the body and its parsed form is reserved first, and stays reserved until the response ends. If none
+ *       is free, the request waits. A chunked body reserves chunk by chunk; if that fails, it waits for its largest
+ *       possible size.
+ *   <li>A slow body releases the memory for the bytes that have not arrived, and reserves it again chunk by chunk. If
+ *       that fails, the request waits while it holds memory, so only the timeout of that wait prevents a deadlock.
+ *   <li>If the body ends early or the client disconnects, the memory is released and neither callback is called.
  * </ol>
  *
- * <p>On the event loop of the request.
+ * <p>Runs on the event loop of the request.
  */
 public final class BodyReader {
-    /** A value exists as itself and in its command. Other bodies are parsed in between. */
+    /** Copies of a value in memory: the body and its command. Other bodies have a parsed form as a third copy. */
     private static final int VALUE_COPIES = 2;
 
     private static final int BODY_COPIES = 3;
-    /** What Netty and Vert.x read ahead for a request that is paused. */
+    /** Bytes that Netty and Vert.x read ahead while a request is paused. */
     private static final int READ_AHEAD_BYTES = 128 << 10;
-    /** A body up to this size usually arrives in one chunk, and is not watched before that. */
+    /** A body up to this size usually arrives in one chunk, so it needs no timer that detects a slow client. */
     private static final int SMALL_BYTES = 16 << 10;
 
-    /** A body is slow if less than this arrives in {@link #PACE_MS}. */
+    /** A body is slow if fewer bytes than this arrive in {@link #PACE_MS}. */
     private static final int PACE_BYTES = 64 << 10;
 
     private static final long PACE_MS = 500;
 
-    /** A body has stalled unless it grows by this fraction in some seconds, so that a trickle cannot hold much memory. */
+    /** A body makes progress only when it grows by 1/512, so that a trickle of bytes cannot hold much memory. */
     private static final int PROGRESS_DIVISOR = 512;
 
     private static final long NO_TIMER = -1;
@@ -62,24 +64,24 @@ public final class BodyReader {
         this.valueBytesMax = valueBytesMax;
     }
 
-    /** Reads a value. Calls exactly one of the two, or neither when the client goes away first. */
+    /** Reads the value of a put. Calls exactly one of the two callbacks, or neither if the client disconnects first. */
     public void read(HttpServerRequest request, Consumer<byte[]> whole, Consumer<ApiException> refused) {
         new Reading(request, valueBytesMax, "the value", VALUE_COPIES, whole, refused).start();
     }
 
-    /** The same for a body with a limit of its own. */
+    /** Reads a body that has its own size limit. */
     void read(HttpServerRequest request, int bytesMax, Consumer<byte[]> whole, Consumer<ApiException> refused) {
         new Reading(request, bytesMax, "the body", BODY_COPIES, whole, refused).start();
     }
 
-    /** Answers that the request is refused although its body is not read: the connection ends with the answer. */
+    /** Discards the unread request body, and passes the problem to {@code refused}. */
     public void refuse(HttpServerRequest request, Consumer<ApiException> refused, ApiException problem) {
         ProblemAnswer.discardBody(vertx, request);
         refused.accept(problem);
     }
 
-    /** Lets a client go on that waits for 100 before it sends its body. */
-    static void invite(HttpServerRequest request) {
+    /** Sends {@code 100 Continue} if the request has {@code Expect: 100-continue}. */
+    static void sendContinue(HttpServerRequest request) {
         String expect = request.getHeader(HttpHeaders.EXPECT);
         if (expect != null && expect.equalsIgnoreCase("100-continue")) {
             request.response().writeContinue();
@@ -104,7 +106,7 @@ public final class BodyReader {
         private final Consumer<byte[]> whole;
         private final Consumer<ApiException> refused;
         private Reservation memory;
-        /** Null before the first byte, and after the end. */
+        /** The bytes received so far. Null before the first byte and after the end of the body. */
         private Buffer buffer;
 
         private int length;
@@ -171,7 +173,7 @@ public final class BodyReader {
                 evictWhenStalled();
                 watchPace();
             }
-            invite(request);
+            sendContinue(request);
             request.exceptionHandler(broken -> drop());
             request.handler(this::more);
             request.endHandler(end -> end());
@@ -194,11 +196,13 @@ public final class BodyReader {
             });
         }
 
-        /** The client cannot send while its request waits, which is no stall. */
+        /**
+         * Pauses the request until memory for the rest of its body is reserved. The pause does not count as a stall.
+         */
         private void awaitRest() {
             memory.keep();
             if (length == 0) {
-                // The chunks so far count as queued meanwhile.
+                // While the request waits, the chunks received so far are charged to the budget for queued requests.
                 memory.resize(0);
             }
             await((long) copies * (length == 0 ? bytesMax : length) - memory.amount(), rest -> {

@@ -6,7 +6,7 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
 
-/** The connections of requests. */
+/** Operations on the connection of a request that Vert.x does not offer. */
 public final class Connections {
     private Connections() {}
 
@@ -35,8 +35,8 @@ public final class Connections {
     }
 
     /**
-     * Closes the connection of a request now, and drops what waits to be sent. {@code request.connection().close()}
-     * sends that first, which never ends when the client takes nothing.
+     * Closes the connection of a request at once, and drops unsent bytes. {@code request.connection().close()} would
+     * flush them first, which never ends if the client has stopped reading.
      */
     public static void cut(HttpServerRequest request) {
         if (request.connection() instanceof ConnectionBase connection) {

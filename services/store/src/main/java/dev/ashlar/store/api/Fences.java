@@ -13,17 +13,16 @@ import dev.ashlar.store.kv.command.FencingToken;
 import dev.ashlar.store.kv.row.Keys;
 
 /**
- * Which fences can be checked: those whose lock lives in the shard of the write, since one log then decides both. A
- * check in another shard could be overtaken by the next holder before the write is applied; rather than promise what
- * cannot be kept, it is refused (ADR 009).
+ * Parses and validates the header {@code Ashlar-Fencing}. The lock must be in the shard of the write, so that one log
+ * orders both. With the lock in another shard, a new holder could acquire it between the check and the write (ADR 009).
  */
 public final class Fences {
-    /** Begins a name in the form of RFC 8187: percent-encoded, since headers are ASCII. */
+    /** Prefix of a percent-encoded lock name (RFC 8187). Headers are ASCII, so other characters need this form. */
     private static final String ENCODED = "UTF-8''";
 
     private Fences() {}
 
-    /** The lock that a writer says it holds; throws {@code invalid_argument} when its header is not valid. */
+    /** The fencing token of a request. Throws {@code invalid_argument} if the header is not valid. */
     public static Optional<FencingToken> of(HttpServerRequest request) {
         return Optional.ofNullable(request.getHeader(Headers.FENCING)).map(Fences::parse);
     }
@@ -38,7 +37,7 @@ public final class Fences {
                 encoded.token());
     }
 
-    /** Many programs send the bytes of their text as they are, and the server takes each for a character. */
+    /** Decodes a header that was sent as raw UTF-8, which the HTTP decoder has read as ISO 8859-1. */
     private static String utf8(String header) {
         if (header.chars().allMatch(c -> c < 0x80)) {
             return header;
@@ -47,7 +46,7 @@ public final class Fences {
         return text.isEmpty() ? header : text;
     }
 
-    /** Throws {@code cross_shard} unless the lock lives in the shard. */
+    /** Throws {@code cross_shard} unless the lock is in the given shard. */
     public static void check(FencingToken fence, int shard, int shards) {
         int lockShard = ShardHash.shardOf(fence.lock(), shards);
         if (lockShard != shard) {

@@ -10,25 +10,25 @@ import io.vertx.core.http.HttpServerRequest;
 
 import dev.ashlar.store.forward.Forwarder;
 
-/** Names of headers, and values that do not change, ready to be written. */
+/** Header names and constant header values, encoded in advance for Vert.x. */
 public final class Headers {
     public static final CharSequence SHARD = HttpHeaders.createOptimized("Ashlar-Shard");
     public static final CharSequence REVISION = HttpHeaders.createOptimized("Ashlar-Revision");
     public static final CharSequence SERVED_BY = HttpHeaders.createOptimized("Ashlar-Served-By");
     public static final CharSequence CONSISTENCY = HttpHeaders.createOptimized("Ashlar-Consistency");
-    /** On the response of a key with a time to live: what is left of it, in milliseconds. */
+    /** Response header with the remaining time to live of a key, in milliseconds. */
     public static final CharSequence EXPIRES_IN_MS = HttpHeaders.createOptimized("Ashlar-Expires-In-Ms");
-    /** On the response for a key with a lease: the ID of the lease. */
+    /** Response header with the ID of the key's lease. */
     public static final CharSequence LEASE = HttpHeaders.createOptimized("Ashlar-Lease");
-    /** On a page of a shard for another store: the time of the shard, in milliseconds, by which its keys expire. */
+    /** Header of a page for another store: the shard's clock, by which its keys expire, in milliseconds. */
     public static final CharSequence SHARD_TIME_MS = HttpHeaders.createOptimized("Ashlar-Shard-Time-Ms");
-    /** On a request: the store that forwarded it. Such a request is not forwarded again. */
+    /** Request header that names the store that forwarded the request. Such a request is not forwarded again. */
     public static final CharSequence FORWARDED = HttpHeaders.createOptimized("Ashlar-Forwarded");
-    /** On a 503 to a forwarded request: nothing was done here; the value is the leader's address when it is known. */
+    /** Header of a 503 to a forwarded request that was not executed. Its value is the leader's address, if known. */
     public static final CharSequence NOT_LEADER = Forwarder.NOT_LEADER;
 
     public static final CharSequence IDEMPOTENCY_KEY = HttpHeaders.createOptimized("Idempotency-Key");
-    /** On a write: {@code name=token} of a lock that its writer must still hold. */
+    /** Request header with {@code name=token} of a lock. The write is applied only while that token holds the lock. */
     public static final CharSequence FENCING = HttpHeaders.createOptimized("Ashlar-Fencing");
 
     public static final CharSequence LINEARIZABLE = HttpHeaders.createOptimized("linearizable");
@@ -39,7 +39,7 @@ public final class Headers {
     private static final Set<String> LINES =
             Set.of("application/x-ndjson", "application/ndjson", "application/jsonl", "application/x-jsonlines");
 
-    /** Types that no browser runs, whatever the bytes are. */
+    /** Media types that no browser executes, whatever the content is. */
     private static final Set<String> INERT = Set.of("application/octet-stream", "application/json", "text/plain");
 
     private static final CharSequence POLICY = HttpHeaders.createOptimized("Content-Security-Policy");
@@ -50,8 +50,8 @@ public final class Headers {
     private Headers() {}
 
     /**
-     * Sets the Content-Type of a value. A browser that is led to the address of a page which somebody stored must not
-     * run it: its scripts would have the origin of the API.
+     * Sets the Content-Type of a stored value, and sandboxes a type that a browser might execute. Otherwise the scripts
+     * of a stored HTML page would run with the origin of the API.
      */
     public static void valueType(MultiMap headers, String contentType) {
         headers.set(HttpHeaders.CONTENT_TYPE, contentType);
@@ -60,7 +60,7 @@ public final class Headers {
         }
     }
 
-    /** The same headers as lines of a head, each behind a line break. */
+    /** Appends a value's Content-Type and sandbox headers to a raw response head, each after a line break. */
     public static void valueType(StringBuilder head, String contentType) {
         head.append("\r\ncontent-type: ").append(contentType);
         if (!INERT.contains(contentType)) {
@@ -68,7 +68,7 @@ public final class Headers {
         }
     }
 
-    /** Whether a media type, or null, means one JSON object on each line. */
+    /** Whether a media type means JSON lines. False for null. */
     public static boolean isLines(String mediaType) {
         if (mediaType == null) {
             return false;
@@ -78,7 +78,7 @@ public final class Headers {
         return LINES.contains(type.strip().toLowerCase(Locale.ROOT));
     }
 
-    /** A header whose value is a list, which may come in several lines; null when there is none. */
+    /** The comma-separated values of a header that may be repeated. Null if the request lacks the header. */
     public static String list(HttpServerRequest request, CharSequence name) {
         String first = request.headers().get(name);
         if (first == null) {

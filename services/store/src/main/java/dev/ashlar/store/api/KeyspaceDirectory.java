@@ -4,9 +4,9 @@ import io.vertx.core.Future;
 
 import dev.ashlar.etcd.call.Backend;
 
-/** The keyspaces by their names. Both ports find them here, so a keyspace has one rate limit and one share of the memory. */
+/** Finds keyspaces by name. Both APIs use this directory, so a keyspace has one rate limit and one memory share. */
 public interface KeyspaceDirectory {
-    /** @param backend has the limits of the keyspace at this store, and its changes */
+    /** A keyspace's number and its backend, which has the keyspace's limits and change feed at this store. */
     record Entry(int number, Backend backend) {}
 
     /**

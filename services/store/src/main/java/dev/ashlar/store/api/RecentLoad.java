@@ -9,14 +9,11 @@ import jakarta.inject.Singleton;
 
 import dev.ashlar.common.cluster.StoreLoad;
 
-/**
- * Requests of the last seconds: how many a second, and how quickly they were answered. Event loops add to it, and each
- * heartbeat reads it.
- */
+/** Request rates and latency of the last seconds. Event loops add requests, and each heartbeat reads the result. */
 @Singleton
 public class RecentLoad {
     private static final int SAMPLES_MAX = 10;
-    /** Upper bounds of the times that are told apart, in milliseconds. */
+    /** Upper bounds of the latency histogram's buckets, in milliseconds. */
     private static final long[] WITHIN_MS = {1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 60_000};
 
     private record Sample(long nanos, long reads, long writes, long failed, long[] within) {}
@@ -29,7 +26,7 @@ public class RecentLoad {
             Stream.generate(LongAdder::new).limit(WITHIN_MS.length).toArray(LongAdder[]::new);
     private final Deque<Sample> samples = new ArrayDeque<>();
 
-    /** Counts an answer. */
+    /** Counts a completed request. */
     void add(boolean read, boolean isFailed, long nanos) {
         (read ? reads : writes).increment();
         latencyMicros.add(nanos / 1_000);
@@ -43,7 +40,7 @@ public class RecentLoad {
         within[time].increment();
     }
 
-    /** The load since the oldest of the last ten calls. */
+    /** Takes a sample, and returns the load since the oldest of the last ten samples. */
     public synchronized StoreLoad now() {
         return at(System.nanoTime());
     }

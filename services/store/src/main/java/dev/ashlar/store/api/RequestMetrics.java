@@ -22,7 +22,7 @@ import dev.ashlar.access.call.Kind;
  */
 @Singleton
 public class RequestMetrics {
-    /** Outcomes, by what a client does next. */
+    /** Values of the label {@code outcome}. Statuses to which a client reacts in the same way share a value. */
     public enum Outcome {
         OK,
         NOT_FOUND,
@@ -46,7 +46,9 @@ public class RequestMetrics {
             };
         }
 
-        /** Whether the cluster has failed, not the client. The alert {@code AshlarRequestsFail} counts the same. */
+        /**
+         * Whether the outcome is the cluster's fault. The alert {@code AshlarRequestsFail} counts the same outcomes.
+         */
         public boolean isFailure() {
             return this == UNAVAILABLE || this == UNKNOWN || this == ERROR;
         }
@@ -75,7 +77,7 @@ public class RequestMetrics {
                 .toArray(MethodMeters[]::new);
     }
 
-    /** The meters of a method. The caller keeps them. */
+    /** Creates the meters of a method. The caller keeps them, so that recording needs no lookup. */
     public MethodMeters of(String api, String method, Kind kind) {
         return new MethodMeters(
                 Tags.of("api", api, "method", method, "kind", kind.name().toLowerCase(Locale.ROOT)), kind);
@@ -86,7 +88,7 @@ public class RequestMetrics {
      *
      * @param countsAsLoad whether the request is part of the {@link RecentLoad} that the dashboard shows
      */
-    public void answered(Kind kind, int status, long nanos, boolean countsAsLoad) {
+    public void recordHttp(Kind kind, int status, long nanos, boolean countsAsLoad) {
         http[kind.ordinal()].record(Outcome.of(status), nanos, countsAsLoad);
     }
 
@@ -118,7 +120,7 @@ public class RequestMetrics {
             }
         }
 
-        /** Records a stream, whose duration is no latency. */
+        /** Counts a request without recording a latency. Used for streams, whose duration is not a latency. */
         public void count(Outcome outcome) {
             counter(outcome).increment();
         }

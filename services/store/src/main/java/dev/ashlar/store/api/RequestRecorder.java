@@ -25,9 +25,9 @@ import dev.ashlar.store.audit.AccessLog;
 import dev.ashlar.store.audit.KeySpan;
 
 /**
- * The first route of the HTTP API: records each request in the metrics and the access log when its response begins. It runs
- * before the access filter and the admission, so it records their refusals too. A request that another store has forwarded
- * is recorded there. On event loops.
+ * The first route of the HTTP API: records each request in the metrics and the access log when its response begins. It
+ * precedes the access filter and admission control, so it records their refusals too. A forwarded request is recorded
+ * only by the store that the client called. Runs on event loops.
  */
 @Singleton
 class RequestRecorder {
@@ -53,7 +53,7 @@ class RequestRecorder {
                 && (request.query() == null || !request.query().contains("wait="));
         routing.addHeadersEndHandler(head -> {
             if (!isInternal(request, path)) {
-                metrics.answered(
+                metrics.recordHttp(
                         kind, request.response().getStatusCode(), System.nanoTime() - startNanos, countsAsLoad);
             }
         });
@@ -74,7 +74,9 @@ class RequestRecorder {
         return (isPeer || isOfArchiver(path)) && status != 401 && status != 403;
     }
 
-    /** A path that the router would fold, such as {@code /v1/archive/../txn}, is a client's. */
+    /**
+     * A path that the router normalizes to another route, such as {@code /v1/archive/../txn}, is not the archiver's.
+     */
     private static boolean isOfArchiver(String path) {
         return path.startsWith("/v1/archive") && ARCHIVER.matcher(path).matches();
     }
@@ -110,7 +112,7 @@ class RequestRecorder {
         });
     }
 
-    /** The only parameter that is logged: an unknown one might hold a secret. */
+    /** The parameter {@code prefix}. No other parameter is logged, since an unknown one might hold a secret. */
     private static KeySpan prefix(HttpServerRequest request) {
         try {
             String prefix = QueryString.find(request.query(), "prefix");

@@ -21,8 +21,8 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.membership.Membership;
 
 /**
- * Makes the resources of {@code quarkus-rest} respond as the other routes do. Their requests pass the recorder, the access filter
- * and the admission like all others; a path without a row in {@link HttpCall} needs an administrator.
+ * Makes {@code quarkus-rest} resources respond as the Vert.x routes do. Their requests pass the recorder, the access
+ * filter and admission control like all others.
  */
 @Singleton
 public class Resources {
@@ -38,8 +38,8 @@ public class Resources {
     }
 
     /**
-     * Declares a path of a resource. Other methods get 405 with {@code Allow}, which the framework leaves out, and a client that
-     * prefers another media type gets JSON in place of an empty 406.
+     * Registers the path of a resource. Other methods get 405 with {@code Allow}, which Quarkus omits. A client that
+     * prefers another media type gets JSON instead of an empty 406.
      */
     public void allow(Router router, HttpCall call) {
         CallPath path = CallPath.of(call);

@@ -25,12 +25,14 @@ import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.membership.Membership;
 
 /**
- * What the calls beside {@code /v1/kv} have in common: where they are registered, headers, and how they answer. On the
- * event loop of the request.
+ * Shared code of the Vert.x routes: registration, method checks, and JSON and error responses. Runs on the event loop
+ * of the request.
  */
 @Singleton
 public class RouteSupport {
-    /** Before everything of the framework, which would read or limit bodies in its own way; after the keys. */
+    /**
+     * Route order: after the route for single keys, and before Quarkus's handlers, which would read and limit bodies.
+     */
     public static final int ORDER = Integer.MIN_VALUE + 1_000;
 
     private static final Logger LOG = Logger.getLogger(RouteSupport.class);
@@ -68,7 +70,7 @@ public class RouteSupport {
         }
     }
 
-    /** Registers a call whose path ends with a name, which is a key like any other and may contain anything. */
+    /** Registers a handler for all paths below a prefix. The rest of the path is decoded and validated as a key. */
     public void under(Router router, String prefix, BiConsumer<HttpServerRequest, String> handler) {
         router.route().order(ORDER).handler(routing -> {
             HttpServerRequest request = routing.request();
@@ -90,7 +92,7 @@ public class RouteSupport {
         });
     }
 
-    /** Runs it; what it throws becomes the answer. */
+    /** Runs a task, and turns an exception into an error response. */
     public void guarded(HttpServerRequest request, Runnable task) {
         try {
             task.run();
@@ -102,7 +104,7 @@ public class RouteSupport {
         }
     }
 
-    /** The number of shards; throws {@code no_leader} while it is not known. */
+    /** The number of shards. Throws {@code no_leader} until this store has a shard map. */
     public int shards(ClusterMap map) {
         if (map.shards() == 0) {
             throw new ApiException(ErrorCode.NO_LEADER, "this store has not been registered yet", 1_000);
@@ -124,12 +126,12 @@ public class RouteSupport {
         }
     }
 
-    /** Answers with a problem of one shard. */
+    /** Sends an error response with the header {@code Ashlar-Shard}. */
     public void fail(HttpServerRequest request, int shard, ApiException problem) {
         fail(request, shard, problem, "");
     }
 
-    /** The same, with members of its own: {@code "name":value,…}, or nothing. */
+    /** Sends an error response whose body has extra JSON members. {@code members} has no braces, and may be empty. */
     public void fail(HttpServerRequest request, int shard, ApiException problem, String members) {
         if (!request.response().ended() && !request.response().closed()) {
             request.response().putHeader(Headers.SHARD, Integer.toString(shard));
@@ -137,7 +139,7 @@ public class RouteSupport {
         }
     }
 
-    /** Answers with JSON about one shard. */
+    /** Sends a JSON response with the headers {@code Ashlar-Shard} and {@code Ashlar-Revision}. */
     public void json(HttpServerRequest request, int status, int shard, long revision, String body) {
         HttpServerResponse response = request.response();
         if (!response.ended() && !response.closed()) {
@@ -156,7 +158,7 @@ public class RouteSupport {
         }
     }
 
-    /** Answers without a body. */
+    /** Sends a response without a body. */
     public void empty(HttpServerRequest request, int status, int shard, long revision) {
         HttpServerResponse response = request.response();
         if (!response.ended() && !response.closed()) {

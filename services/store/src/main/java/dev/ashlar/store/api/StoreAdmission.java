@@ -59,7 +59,7 @@ public class StoreAdmission {
                 this::forwardedKeyspace);
     }
 
-    /** Takes the apply times from a report of the leader. A store without a replica measures none itself. */
+    /** Stores the apply times from the leader's report. A store without a replica cannot measure them itself. */
     public void reported(KeyspaceReport report) {
         leaderApplyNanos = report.getKeyspacesList().stream()
                 .collect(Collectors.toMap(KeyspaceState::getNumber, KeyspaceState::getApplyNanos));

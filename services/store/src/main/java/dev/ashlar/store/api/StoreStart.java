@@ -11,8 +11,9 @@ import dev.ashlar.store.membership.ReadyState;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * Refusals that are final only once the store has started. A new cluster has the oldest data format until its shards are
- * placed, and lacks its declared keyspaces until the leader creates them. Clients retry a 503, but not a 409. Thread-safe.
+ * Turns final refusals into a 503 while the store is starting, since clients retry a 503 but not a 409. A new cluster
+ * has the oldest data format until its shards are placed, and lacks its declared keyspaces until the leader creates
+ * them. Thread-safe.
  */
 @Singleton
 public class StoreStart {

@@ -1,6 +1,6 @@
 /**
- * What the two protocol adapters, {@code store.http} and {@code store.etcd}, share: the routes in front of all others
- * ({@link dev.ashlar.store.api.AccessRoute}), admission ({@link dev.ashlar.store.api.StoreAdmission}), the metrics of requests,
- * and the reading of bodies and headers. Both adapters use this package, which knows neither of them.
+ * Code that the protocol adapters {@code store.http} and {@code store.etcd} share: the routes that precede all others
+ * ({@link dev.ashlar.store.api.AccessRoute}), admission control ({@link dev.ashlar.store.api.StoreAdmission}), request
+ * metrics, and the reading of bodies and headers. This package depends on neither adapter.
  */
 package dev.ashlar.store.api;

@@ -21,8 +21,8 @@ import dev.ashlar.access.call.HttpCall.InKeyspace;
 import dev.ashlar.access.filter.KeyspacePath;
 
 /**
- * Completes the OpenAPI document during the build: every call gets the errors of the request path, and the calls for keys get
- * their paths in a keyspace.
+ * Completes the OpenAPI document during the build: adds the common error responses to every operation, and the keyspace
+ * paths to the calls for keys.
  */
 @OpenApiFilter(stages = OpenApiFilter.RunStage.BUILD)
 public class ApiDocument implements OASFilter {

@@ -45,10 +45,10 @@ import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * {@code GET /v1/cluster}: the cluster as this store sees it. The map is the one the coordinators gave last; of the
- * shards that have a replica here, leader, term and revision are what that replica knows, which is newer. Clients
- * route by this view, so it never waits for a coordinator. With {@code live} or {@code timeline} the response is the
- * leading coordinator's own, if that can be reached.
+ * {@code GET /v1/cluster}: the cluster as this store sees it. The shard map is the last one from the coordinators. For
+ * a shard with a local replica, the leader, term and revision come from that replica, which is more current. Clients
+ * route by this view, so it never waits for a coordinator. With {@code live} or {@code timeline}, the response is the
+ * leading coordinator's view, if that coordinator can be reached.
  */
 @Path("/v1/cluster")
 public class ClusterResource {
@@ -91,7 +91,7 @@ public class ClusterResource {
                     @QueryParam("timeline")
                     String timeline,
             @Context HttpServerRequest request) {
-        // The framework takes the first of repeated parameters, and any text for a boolean.
+        // Quarkus would take the first of repeated parameters, and accept any text as a boolean.
         boolean withTimeline = QueryString.findFlag(request.query(), "timeline");
         boolean isLive = QueryString.findFlag(request.query(), "live");
         return withTimeline || isLive
@@ -127,7 +127,7 @@ public class ClusterResource {
                 .forEach(
                         (shard, damage) -> problems.add("shard " + shard + ": the replica here is damaged: " + damage));
         if (current && map.problems().isPresent()) {
-            // What the replicas here know of leaders is newer.
+            // The local replicas know the leaders better than the coordinators' report does.
             map.problems().orElse(List.of()).stream()
                     .filter(problem -> !problem.endsWith(NO_LEADER))
                     .forEach(problems::add);
@@ -167,7 +167,7 @@ public class ClusterResource {
                 map.warnings().filter(_ -> current).orElseGet(access.peers().senders()::warnings));
     }
 
-    /** The problems of the other stores by the map, when no coordinator reports the problems itself. */
+    /** The other stores' problems according to the shard map, used when no coordinator reports problems. */
     static List<String> elsewhere(String self, List<StoreInfo> stores) {
         List<String> problems = new ArrayList<>();
         for (StoreInfo store : stores) {

@@ -13,14 +13,14 @@ import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.kv.command.Precondition;
 
 /**
- * {@code If-Match} and {@code If-None-Match} of one request, evaluated as RFC 9110, section 13, says. An ETag of ours
- * is a revision in quotes; one of anybody else is valid and matches nothing. Immutable.
+ * The headers {@code If-Match} and {@code If-None-Match} of one request (RFC 9110, section 13). Ashlar's ETags are
+ * revisions in quotes. Any other ETag is valid and matches nothing. Immutable.
  */
 final class Conditions {
     static final Conditions NONE = new Conditions(Optional.empty(), Optional.empty());
 
     private static final int DIGITS_MAX = 18;
-    /** The largest revision that an ETag can name: no key ever has it. */
+    /** A precondition that never holds: no key reaches the largest revision that an ETag can name. */
     private static final Precondition NEVER = new Precondition.AtRevision(999_999_999_999_999_999L);
 
     private final Optional<Tags> match;
@@ -31,12 +31,12 @@ final class Conditions {
         this.noneMatch = noneMatch;
     }
 
-    /** Those of a request; throws {@code invalid_argument} for what is no list of ETags. */
+    /** The conditions of a request. Throws {@code invalid_argument} if a header is not a list of ETags. */
     static Conditions of(HttpServerRequest request) {
         return of(Headers.list(request, HttpHeaders.IF_MATCH), Headers.list(request, HttpHeaders.IF_NONE_MATCH));
     }
 
-    /** By the texts of both headers; null for one that is not there. */
+    /** Parses the values of both headers. A missing header is null. */
     static Conditions of(String ifMatch, String ifNoneMatch) {
         return ifMatch == null && ifNoneMatch == null
                 ? NONE
@@ -45,7 +45,7 @@ final class Conditions {
                         Optional.ofNullable(ifNoneMatch).map(text -> Tags.parse("If-None-Match", text)));
     }
 
-    /** Whether a write may take effect on a key at this revision, 0 when there is none. */
+    /** Whether the conditions allow a write to a key at this revision. Revision 0 means that the key does not exist. */
     boolean holdAt(long revision) {
         return isMatchedAt(revision) && noneMatch.stream().noneMatch(tags -> tags.have(revision, true));
     }
@@ -55,17 +55,16 @@ final class Conditions {
         return match.stream().allMatch(tags -> tags.have(revision, false));
     }
 
-    /** Whether a reader knows the key at this revision by {@code If-None-Match}; weak tags count as well. */
+    /** Whether {@code If-None-Match} names this revision, by a strong or a weak ETag. */
     boolean knows(long revision) {
         return noneMatch.stream().anyMatch(tags -> tags.have(revision, true));
     }
 
-    /** Whether the reader has named what it knows. */
     boolean hasNoneMatch() {
         return noneMatch.isPresent();
     }
 
-    /** Whether {@link #precondition} says everything: one tag, or {@code *}. */
+    /** Whether one {@link #precondition} expresses the conditions completely: a single ETag, or {@code *}. */
     boolean areSimple() {
         return match.isEmpty()
                 ? noneMatch.stream().allMatch(Tags::any)
@@ -74,8 +73,8 @@ final class Conditions {
     }
 
     /**
-     * What the log is to check when the write is applied. It knows one revision at a time: where there are several,
-     * this is the likeliest, and {@link #preconditionAt} says how to go on when the log refuses it.
+     * The precondition of the write's command. A command can name only one revision, so this takes the newest of
+     * several. If the command fails, {@link #preconditionAt} gives the precondition for a retry.
      */
     Precondition precondition() {
         if (match.isEmpty()) {
@@ -92,7 +91,7 @@ final class Conditions {
     }
 
     /**
-     * The precondition for a key that is at this revision, 0 for none; empty when the write may not take effect there.
+     * The precondition for a key at this revision, or 0 for a missing key. Empty if the conditions forbid that write.
      */
     Optional<Precondition> preconditionAt(long revision) {
         return holdAt(revision)
@@ -100,7 +99,7 @@ final class Conditions {
                 : Optional.empty();
     }
 
-    /** A list of ETags as far as they are revisions, or {@code *}. */
+    /** The value of one header: {@code *}, or those of its ETags that are revisions. */
     private record Tags(boolean any, Set<Long> strong, Set<Long> weak) {
         boolean have(long revision, boolean weakly) {
             return revision != 0 && (any || strong.contains(revision) || (weakly && weak.contains(revision)));

@@ -5,37 +5,37 @@ import java.util.concurrent.locks.LockSupport;
 import jakarta.inject.Singleton;
 
 /**
- * Sends clients elsewhere before the API closes (S6).
+ * Connection draining: moves clients to other stores before the API closes (S6).
  *
  * <ol>
- *   <li>From the beginning of a stop every answer says {@code Connection: close}: a client that keeps connections open
- *       makes its next request to another store, instead of writing into a connection that is being closed.
- *   <li>Once the leaderships have moved, requests are still answered until none has come for {@value #QUIET_MS} ms, at
- *       most for a given time: balancers learn of a stop a moment later than the store.
- *   <li>On Kubernetes the store also waits until the kubelet has found it not ready. While all pods of a Service are being
- *       deleted, the Service sends requests to those that are ready.
+ *   <li>Once the stop begins, every response has {@code Connection: close}. A keep-alive client then sends its next
+ *       request to another store, and not into a connection that is being closed.
+ *   <li>After the leaderships have moved, the store serves requests until none has arrived for {@value #QUIET_MS} ms,
+ *       or until a timeout. Load balancers learn of a stop a little later than the store.
+ *   <li>On Kubernetes the store also waits until the kubelet has found it not ready. While all pods of a Service are
+ *       being deleted, the Service sends requests to the pods that are ready.
  * </ol>
  *
- * <p>Any thread.
+ * <p>Thread-safe.
  */
 @Singleton
 public class ConnectionDrain {
     private static final long QUIET_MS = 300;
-    private static final long LOOK_MS = 20;
-    /** Probes that must find a pod not ready: {@code failure-threshold} of the manifests. */
+    private static final long POLL_MS = 20;
+    /** Failed readiness probes after which a pod is not ready: {@code failure-threshold} of the manifests. */
     private static final int PROBES = 2;
-    /** Time after them in which every node takes the pod out of its Services: kube-proxy writes its rules once a second. */
-    private static final long SPREAD_MS = 1_000;
+    /** Time for all nodes to remove an unready pod from its Services. kube-proxy writes its rules once a second. */
+    private static final long PROPAGATION_MS = 1_000;
 
-    private volatile boolean leaving;
+    private volatile boolean draining;
     private volatile long lastRequestNanos;
     private volatile boolean isProbed;
     private volatile int probes;
     private volatile long lastProbeNanos;
 
-    /** Whether answers are to close their connections. Notes the request for which it is asked. */
-    public boolean asked() {
-        if (!leaving) {
+    /** Whether the store is draining. Call once for each request, since a call also restarts the quiet period. */
+    public boolean isDraining() {
+        if (!draining) {
             return false;
         }
         lastRequestNanos = System.nanoTime();
@@ -48,17 +48,17 @@ public class ConnectionDrain {
 
     void begin(long nowNanos) {
         lastRequestNanos = nowNanos;
-        leaving = true;
+        draining = true;
     }
 
-    /** Notes that the kubelet has asked whether the store is ready. Calls come one after the other. */
+    /** Records a readiness probe of the kubelet. Calls must not overlap. */
     public void probed() {
         probed(System.nanoTime());
     }
 
     void probed(long nowNanos) {
         isProbed = true;
-        if (leaving && probes < PROBES) {
+        if (draining && probes < PROBES) {
             lastProbeNanos = nowNanos;
             probes++;
         }
@@ -68,13 +68,13 @@ public class ConnectionDrain {
     public void await(long timeoutMs) {
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         while (System.nanoTime() - endNanos < 0 && !isOver(System.nanoTime())) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MS));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS));
         }
     }
 
     boolean isOver(long nowNanos) {
         boolean isKnown = !isProbed
-                || (probes == PROBES && nowNanos - lastProbeNanos >= TimeUnit.MILLISECONDS.toNanos(SPREAD_MS));
+                || (probes == PROBES && nowNanos - lastProbeNanos >= TimeUnit.MILLISECONDS.toNanos(PROPAGATION_MS));
         return isKnown && nowNanos - lastRequestNanos >= TimeUnit.MILLISECONDS.toNanos(QUIET_MS);
     }
 }

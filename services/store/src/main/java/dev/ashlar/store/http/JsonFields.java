@@ -27,8 +27,8 @@ import dev.ashlar.common.query.Durations;
 import dev.ashlar.store.kv.row.Keys;
 
 /**
- * One JSON object of a request, read as strictly as the query of a URL: a field that is not known, one that comes twice
- * and one of another type are refused, with its name. Immutable.
+ * A JSON object of a request, parsed strictly: an unknown field, a duplicate field and a field of the wrong type are
+ * refused. Immutable.
  */
 public final class JsonFields {
     private static final int DEPTH_MAX = 8;
@@ -59,7 +59,7 @@ public final class JsonFields {
         }
     }
 
-    /** Reads a whole body. */
+    /** Parses a request body. {@code where} names the object in error messages. */
     public static JsonFields parse(byte[] body, String where, Set<String> known) {
         try {
             JsonNode node = JSON.readTree(body);
@@ -69,7 +69,7 @@ public final class JsonFields {
         }
     }
 
-    /** Says where a text stops being UTF-8; empty when all of it is. */
+    /** Describes why a body is not valid UTF-8. Empty if it is valid. */
     private static Optional<String> encodingFault(byte[] body) {
         if (isWide(body)) {
             return Optional.of(" is not UTF-8 but looks like UTF-16 or UTF-32: convert it first");
@@ -85,7 +85,7 @@ public final class JsonFields {
     }
 
     /**
-     * Whether a text has characters of two or four bytes: it begins with their mark, or has a zero, which no JSON has.
+     * Whether a text looks like UTF-16 or UTF-32: it has a byte order mark, or a zero byte, which UTF-8 JSON never has.
      */
     public static boolean isWide(byte[] text) {
         boolean marked = text.length >= 2
@@ -98,7 +98,7 @@ public final class JsonFields {
     }
 
     /**
-     * The field {@code key} of an object that may be cut off or not valid, as far as it can be read; empty without one.
+     * The field {@code key} of a truncated or invalid JSON object, for an error message. Empty if it cannot be read.
      */
     public static String keyIn(byte[] object) {
         try (JsonParser parser = JSON.createParser(object)) {
@@ -113,7 +113,7 @@ public final class JsonFields {
                 }
             }
         } catch (IOException endsHere) {
-            // What came before is all there is.
+            // The JSON ends or breaks before the key.
         }
         return "";
     }
@@ -122,7 +122,7 @@ public final class JsonFields {
         return node.has(name);
     }
 
-    /** A text that must be there. */
+    /** A required string field. */
     public String text(String name) {
         return textOrNothing(name).orElseThrow(() -> bad("field '" + name + "' of " + where + " is missing"));
     }
@@ -141,7 +141,7 @@ public final class JsonFields {
         return Optional.of(field.textValue());
     }
 
-    /** A whole number of at least {@code min}. */
+    /** A required integer field of at least {@code min}. */
     public long number(String name, long min) {
         JsonNode field = node.get(name);
         if (field == null || !field.isIntegralNumber() || !field.canConvertToLong() || field.longValue() < min) {
@@ -150,7 +150,7 @@ public final class JsonFields {
         return field.longValue();
     }
 
-    /** True when the field is there, and it must be true then. */
+    /** Whether a flag is present. A value other than {@code true} is refused. */
     public boolean isTrue(String name) {
         JsonNode field = node.get(name);
         if (field != null && !(field.isBoolean() && field.booleanValue())) {
@@ -166,7 +166,7 @@ public final class JsonFields {
                 .orElse(otherwise);
     }
 
-    /** Bytes: base64 in {@code base64Name}, or a text in {@code textName}; not both. */
+    /** A value, given either as base64 in the field {@code base64Name} or as text in the field {@code textName}. */
     public byte[] bytes(String base64Name, String textName) {
         JsonNode base64 = node.get(base64Name);
         Optional<String> plain = textOrNothing(textName);
@@ -186,7 +186,7 @@ public final class JsonFields {
         }
     }
 
-    /** The objects of an array, at most {@code max}; none when the field is not there. */
+    /** The objects of an array field with at most {@code max} elements. Empty if the field is missing. */
     public List<JsonFields> objects(String name, int max, Set<String> known) {
         JsonNode array = node.get(name);
         if (array == null) {
@@ -206,13 +206,13 @@ public final class JsonFields {
         return objects;
     }
 
-    /** What to call the object in a message: its place, and its key when it has one. */
+    /** The name of the object in an error message: its position, and its key if it has one. */
     public String named() {
         JsonNode key = node.path("key");
         return key.isTextual() ? where + " with the key '" + key.textValue() + "'" : where;
     }
 
-    /** Refuses the object. */
+    /** An {@code invalid_argument} error that names this object. */
     public ApiException refusal(String detail) {
         return bad(where + ": " + detail);
     }
@@ -221,7 +221,7 @@ public final class JsonFields {
         return new ApiException(ErrorCode.INVALID_ARGUMENT, detail);
     }
 
-    /** The time to live of a key; 0 when there is none. */
+    /** The field {@code ttl} in milliseconds, or 0 if it is missing. */
     public long ttlMs() {
         return durationMs("ttl", Limits.TTL_MS_MIN, Limits.TTL_MS_MAX, 0);
     }

@@ -68,7 +68,6 @@ public final class JsonText {
     }
 
     /** The escapes of released responses. U+2028 and U+2029 are escaped because some clients split lines at them. */
-    @SuppressWarnings("serial") // Never serialized.
     private static final class Escapes extends CharacterEscapes {
         private static final SerializableString LINE_SEPARATOR = new SerializedString("\\u2028");
         private static final SerializableString PARAGRAPH_SEPARATOR = new SerializedString("\\u2029");

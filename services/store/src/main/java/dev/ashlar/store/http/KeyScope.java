@@ -21,12 +21,12 @@ public record KeyScope(String name, KeyspaceRef keyspace, int shards, Optional<B
         return new KeyScope(Keyspaces.DEFAULT_NAME, KeyspaceRef.KEY_TABLE, shards, Optional.empty());
     }
 
-    /** What a token needs here for something that it would need at {@code /v1/kv}. */
+    /** The permission in this scope that corresponds to a permission for {@code /v1/kv}. */
     public Permission need(Permission permission) {
         return backend.isEmpty() ? permission : new Permission.InKeyspace(name, permission);
     }
 
-    /** The path that a call, such as {@code /v1/watch}, has here. */
+    /** The path of a call, such as {@code /v1/watch}, in this scope. */
     public String path(String plain) {
         return backend.isEmpty() ? plain : KeyspacePath.in(name, plain);
     }

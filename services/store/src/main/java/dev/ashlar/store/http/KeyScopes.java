@@ -49,7 +49,7 @@ import dev.ashlar.store.membership.ClusterMap;
  */
 @Singleton
 public class KeyScopes {
-    /** A route for keys. What it throws becomes the response. */
+    /** The handler of a call for keys. An exception becomes an error response. */
     public interface Handler {
         void handle(RoutingContext routing, KeyScope scope);
     }
@@ -69,7 +69,7 @@ public class KeyScopes {
         this.access = access;
     }
 
-    /** Says why a keyspace has no locks, in place of a 404. */
+    /** Registers the route that explains why a keyspace has no locks. Those paths would otherwise get a 404. */
     void register(@Observes Router router) {
         router.route().order(RouteSupport.ORDER).handler(routing -> {
             if (KeyspacePath.of(routing.request().path())
@@ -108,7 +108,10 @@ public class KeyScopes {
         }
     }
 
-    /** Runs a route in the scope of a request, now or when its keyspace is found. Throws, or responds with a refusal. */
+    /**
+     * Runs a route in the request's scope, at once or after the keyspace is found. Throws or sends an error response if
+     * the request is refused.
+     */
     void enter(HttpServerRequest request, Optional<KeyspacePath> named, Consumer<KeyScope> route) {
         int shards = calls.shards(map);
         if (named.isEmpty()) {

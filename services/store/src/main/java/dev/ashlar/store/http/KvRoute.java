@@ -40,14 +40,14 @@ import dev.ashlar.store.watch.Feed;
 import dev.ashlar.store.watch.KeyspaceWatches;
 
 /**
- * {@code /v1/kv/{key}}, also in a keyspace: every request for a key that {@link PlainRequests} has not served. Only the access
- * filter and the admission run before it.
+ * {@code /v1/kv/{key}}, also in a keyspace: every request for a key that {@link PlainRequests} has not served. Only the
+ * recorder, the access filter and admission control precede this route.
  *
  * <ol>
- *   <li>Key: what follows {@code /v1/kv/} in the request line as it came; the normalized path would fold {@code //} and
- *       {@code ..}, which are parts of keys like any other.
- *   <li>Refuse what is not valid, before the body is read.
- *   <li>Read the body, bounded; then {@link Writes} or {@link Reads}.
+ *   <li>Take the key from the raw path. The normalized path would collapse {@code //} and {@code ..}, which are valid
+ *       in keys.
+ *   <li>Refuse an invalid request before its body is read.
+ *   <li>Read the body within its limit, and pass the request to {@link Writes} or {@link Reads}.
  * </ol>
  */
 @Singleton
@@ -98,7 +98,7 @@ public class KvRoute {
 
     private void handle(RoutingContext routing) {
         HttpServerRequest request = routing.request();
-        if (connectionDrain.asked()) {
+        if (connectionDrain.isDraining()) {
             request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
         }
         Optional<KeyspacePath> named = KeyspacePath.of(request.path());
@@ -169,7 +169,7 @@ public class KvRoute {
                         ended);
         WaitingRead.start(vertx, changes, exchange, options, first -> reads.read(first, options), next -> {
             deadlines.add(next, System.nanoTime());
-            // The token may have gone while it waited.
+            // The token may have been revoked during the wait.
             access.refusalNow(next.request(), next.request().path())
                     .ifPresentOrElse(next::fail, () -> reads.read(next, options));
         });
@@ -199,7 +199,7 @@ public class KvRoute {
 
     /** The key in a path. Throws an {@link ApiException} when it is not valid. */
     static String key(String path) {
-        // Each byte of a key takes at most three characters here.
+        // Percent-encoding takes at most three characters for each byte of the key.
         if (path.length() - PREFIX.length() > 3 * Limits.KEY_BYTES_MAX) {
             throw new ApiException(ErrorCode.KEY_TOO_LONG, "the key has more than " + Limits.KEY_BYTES_MAX + " bytes");
         }

@@ -19,20 +19,17 @@ import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.replica.Replica;
 
-/**
- * Reads of what is no key: linearizable, and answered by the leader whichever store is asked, as those of
- * {@link Reads}.
- */
+/** Linearizable reads of a shard's locks and history. The leader serves them, whichever store the client calls. */
 @Singleton
 public class LeaderReads {
-    /** What is read, as JSON; empty when there is none. On the event loop of the request. */
-    public interface Question {
-        Optional<String> ask(Replica replica) throws IOException;
+    /** A read that returns JSON, or empty if nothing was found. Runs on the event loop of the request. */
+    public interface Query {
+        Optional<String> run(Replica replica) throws IOException;
     }
 
-    /** The same, read on another thread. */
-    public interface LongQuestion {
-        CompletableFuture<String> ask(Replica replica);
+    /** A read that returns JSON, and runs on another thread because it is too slow for an event loop. */
+    public interface AsyncQuery {
+        CompletableFuture<String> run(Replica replica);
     }
 
     private final Vertx vertx;
@@ -49,25 +46,26 @@ public class LeaderReads {
     }
 
     /**
-     * Answers 200, or 404.
+     * Responds with 200 and the query's result, or with 404.
      *
-     * @param name what is asked for, of {@code shard}
-     * @param none what a 404 says
+     * @param name the lock or key that is read
+     * @param none the message of the 404
      */
-    public void read(HttpServerRequest request, String name, int shard, Question question, String none) {
-        reads.read(exchange(request, name, shard), ReadOptions.PLAIN, (asked, options, replica) -> question.ask(replica)
-                .ifPresentOrElse(found -> answer(asked, replica, found), () -> asked.fail(ErrorCode.NOT_FOUND, none)));
+    public void read(HttpServerRequest request, String name, int shard, Query query, String none) {
+        reads.read(exchange(request, name, shard), ReadOptions.PLAIN, (pending, options, replica) -> query.run(replica)
+                .ifPresentOrElse(
+                        found -> respond(pending, replica, found), () -> pending.fail(ErrorCode.NOT_FOUND, none)));
     }
 
-    /** Answers 200 with what takes too long for an event loop. What the question fails with becomes the answer. */
-    public void read(HttpServerRequest request, String name, int shard, LongQuestion question) {
-        reads.read(exchange(request, name, shard), ReadOptions.PLAIN, (asked, options, replica) -> question.ask(replica)
-                .whenComplete((found, failed) -> asked.onLoop(() -> {
+    /** Responds with 200 and the query's result, or with the query's error. */
+    public void read(HttpServerRequest request, String name, int shard, AsyncQuery query) {
+        reads.read(exchange(request, name, shard), ReadOptions.PLAIN, (pending, options, replica) -> query.run(replica)
+                .whenComplete((found, failed) -> pending.onLoop(() -> {
                     if (failed == null) {
-                        answer(asked, replica, found);
+                        respond(pending, replica, found);
                     } else {
                         Throwable cause = failed instanceof CompletionException ? failed.getCause() : failed;
-                        asked.fail(
+                        pending.fail(
                                 cause instanceof ApiException refused
                                         ? refused
                                         : new ApiException(
@@ -83,13 +81,13 @@ public class LeaderReads {
         return exchange;
     }
 
-    private void answer(PendingRequest asked, Replica replica, String found) {
-        if (asked.claim()) {
-            asked.head(200, membership.name(), replica.kv().revision())
+    private void respond(PendingRequest pending, Replica replica, String found) {
+        if (pending.claim()) {
+            pending.head(200, membership.name(), replica.kv().revision())
                     .headers()
                     .set(HttpHeaders.CONTENT_TYPE, Headers.JSON)
                     .set(Headers.CONSISTENCY, Headers.LINEARIZABLE);
-            asked.end(found.getBytes(java.nio.charset.StandardCharsets.UTF_8));
+            pending.end(found.getBytes(java.nio.charset.StandardCharsets.UTF_8));
         }
     }
 }

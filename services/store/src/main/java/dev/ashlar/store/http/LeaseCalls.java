@@ -55,17 +55,17 @@ final class LeaseCalls {
         this.backend = scope.backend().orElseThrow();
         Promise<Void> gone = Promise.promise();
         ConnectionMemory.of(request).atEnd(gone::tryComplete);
-        // Without tokens, the text would count as a login of one of etcd's users, which the HTTP API does not take.
+        // With tokens turned off, a bearer token would count as the login of an etcd user, which this API lacks.
         String token = backend.asksForTokens() ? Actor.bearerToken(request) : "";
         this.caller = new Caller(token, "", "", "", System.currentTimeMillis(), gone.future());
     }
 
-    /** An ID in hexadecimal, as etcdctl shows it. A JSON number would lose digits in JavaScript. */
+    /** Formats a lease ID in hexadecimal, as etcdctl does. A JSON number would lose digits in JavaScript. */
     static String text(long lease) {
         return HexFormat.of().toHexDigits(lease);
     }
 
-    /** Parses an ID, or throws an {@link ApiException}. */
+    /** Parses a lease ID, or throws an {@link ApiException}. */
     static long id(String text) {
         if (!ID.matcher(text).matches()) {
             throw new ApiException(
@@ -97,7 +97,7 @@ final class LeaseCalls {
     private Future<ByteString> admitAndSend(Method method, Message request) {
         backend.permit(caller, request);
         Checks.check(request);
-        // KeyScopes has admitted every other request.
+        // KeyScopes has already admitted every request except a renewal.
         Runnable end = method == Method.LEASE_KEEP_ALIVE ? backend.load().keepAlive() : () -> {};
         return backend.ask(method, request, caller).onComplete(done -> end.run());
     }
@@ -136,7 +136,7 @@ final class LeaseCalls {
                         ErrorCode.VALUE_TOO_LARGE,
                         "the value is too large for a put with a lease. Nothing was changed");
             case NO_SPACE -> noSpace(request);
-            // This store is finalized, so the leader soon will be.
+            // This store has the finalized data format, so the leader will soon have it too.
             case NO_LEADER, NOT_FINALIZED -> Failure.expired(Replicas.KEYSPACES).httpError();
             case TIMEOUT ->
                 method == Method.LEASE_TIME_TO_LIVE

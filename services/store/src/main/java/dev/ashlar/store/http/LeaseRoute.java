@@ -83,7 +83,8 @@ public class LeaseRoute {
                 Method.LEASE_GRANT,
                 grant,
                 LeaseGrantResponse.parser(),
-                lease -> calls.json(request, 201, JsonText.object(json -> writeLease(json, lease.getID(), lease.getTTL()))));
+                lease -> calls.json(
+                        request, 201, JsonText.object(json -> writeLease(json, lease.getID(), lease.getTTL()))));
     }
 
     private void renew(RoutingContext routing, KeyScope scope) {

@@ -31,9 +31,8 @@ import dev.ashlar.store.kv.command.FencingToken;
 import dev.ashlar.store.kv.command.KeyspaceRef;
 
 /**
- * One request for a key, on its way to exactly one answer: whoever comes second (a result after its deadline, a
- * deadline after the client went away) finds it answered and does nothing. On the event loop of its connection; only
- * {@link #onLoop} may be called from elsewhere.
+ * A request for a key that gets exactly one response. A later attempt to respond, such as a result after the deadline,
+ * does nothing. Confined to the connection's event loop; only {@link #onLoop} may be called from other threads.
  */
 final class PendingRequest extends Deadlines.Entry {
     private final HttpServerRequest request;
@@ -43,10 +42,10 @@ final class PendingRequest extends Deadlines.Entry {
     private final String key;
     private final int shard;
     private Optional<WaitingRead> waiting = Optional.empty();
-    /** Room for a large response, after a wait for it. */
+    /** Memory reserved for a large response. */
     private Optional<Reservation> memory = Optional.empty();
 
-    private boolean answered;
+    private boolean responded;
 
     PendingRequest(HttpServerRequest request, Context context, KeyspaceRef keyspace, String key, int shard) {
         this.request = request;
@@ -78,8 +77,8 @@ final class PendingRequest extends Deadlines.Entry {
     }
 
     /**
-     * Whether another store sent it: then it must be answered here. The word of a client is not taken for it; while no
-     * tokens are asked for, everybody's is.
+     * Whether another store forwarded the request, which must then not be forwarded again. The header counts only with
+     * a peer's token, or when tokens are turned off.
      */
     boolean isForwarded() {
         return request.headers().contains(Headers.FORWARDED) && AccessFilter.isPeer(request);
@@ -89,26 +88,26 @@ final class PendingRequest extends Deadlines.Entry {
         return Optional.ofNullable(request.getHeader(Headers.IDEMPOTENCY_KEY));
     }
 
-    /** The lock that the writer says it holds; throws when its header is not valid. */
+    /** The fencing token of the request. Throws if its header is not valid. */
     Optional<FencingToken> fence() {
         return Fences.of(request);
     }
 
-    /** Runs on the event loop of the connection. From any thread. */
+    /** Runs a task on the event loop of the connection. May be called from any thread. */
     void onLoop(Runnable task) {
         context.runOnContext(now -> task.run());
     }
 
-    boolean isAnswered() {
-        return answered;
+    boolean hasResponded() {
+        return responded;
     }
 
-    /** Whether nobody waits for a result any more. */
+    /** Whether the request already has a response, or its client has disconnected. */
     boolean isCancelled() {
-        return answered || response.closed();
+        return responded || response.closed();
     }
 
-    /** The same request once more, for a read that waited. */
+    /** A new attempt of the same request, for a long poll that reads again. */
     PendingRequest again() {
         return new PendingRequest(request, context, keyspace, key, shard);
     }
@@ -117,20 +116,22 @@ final class PendingRequest extends Deadlines.Entry {
         waiting = Optional.of(read);
     }
 
-    /** Whether the answer is held back since it would tell a waiting client nothing new; it is over then. */
+    /**
+     * Whether a long poll withholds a response with this status, because the key is unchanged. That ends this attempt.
+     */
     boolean parks(int status) {
-        if (answered || waiting.isEmpty() || !waiting.get().parks(status)) {
+        if (responded || waiting.isEmpty() || !waiting.get().parks(status)) {
             return false;
         }
-        answered = true;
+        responded = true;
         done();
         memory.ifPresent(room -> onLoop(room::close));
         return true;
     }
 
     /**
-     * Whether the budget has room for a response with a value of this size. If not, the caller drops the value, and
-     * {@code again} runs once there is room, unless the request is refused first.
+     * Whether memory is available for a response with a value of this size. If not, the caller drops the value, and
+     * {@code again} runs once memory is reserved, unless the request is refused first.
      */
     boolean hasRoomOrWaits(int valueBytes, Runnable again) {
         if (valueBytes <= Budget.UNRESERVED_BYTES || memory.isPresent() || method().equals(HttpMethod.HEAD)) {
@@ -140,7 +141,7 @@ final class PendingRequest extends Deadlines.Entry {
                 MemoryWait.reserve(ConnectionMemory.of(request).account(), Resource.RESPONSE_BYTES, 2L * valueBytes);
         boolean hasRoom = reserved.succeeded();
         reserved.onFailure(late -> fail(MemoryWait.refusal())).onSuccess(room -> {
-            if (answered) {
+            if (responded) {
                 room.close();
                 return;
             }
@@ -152,19 +153,19 @@ final class PendingRequest extends Deadlines.Entry {
         return hasRoom;
     }
 
-    /** Takes the right to answer. False when somebody has, or nobody waits any more. */
+    /** Claims the right to respond. False if the request already has a response, or its client has disconnected. */
     boolean claim() {
-        if (answered) {
+        if (responded) {
             return false;
         }
-        answered = true;
+        responded = true;
         done();
         memory.ifPresent(room -> onLoop(room::close));
         waiting.ifPresent(WaitingRead::close);
         return !response.closed() && !response.ended();
     }
 
-    /** Sets the headers of every answer of a shard. */
+    /** Sets the status, and the headers that name the shard, the serving store and the revision. */
     HttpServerResponse head(int status, CharSequence servedBy, long revision) {
         response.setStatusCode(status);
         response.headers().set(Headers.SHARD, Integer.toString(shard)).set(Headers.SERVED_BY, servedBy);
@@ -174,7 +175,7 @@ final class PendingRequest extends Deadlines.Entry {
         return response;
     }
 
-    /** Ends the answer; for HEAD, with the length of the body alone. */
+    /** Ends the response with a body. A response to HEAD gets only the Content-Length. */
     void end(byte[] body) {
         response.headers().set(HttpHeaders.CONTENT_LENGTH, Integer.toString(body.length));
         if (method().equals(HttpMethod.HEAD)) {
@@ -188,7 +189,7 @@ final class PendingRequest extends Deadlines.Entry {
         response.end();
     }
 
-    /** Has the leader execute a request. One that another store has forwarded is never forwarded again. */
+    /** Executes a request at the leader. A request that another store has forwarded is never forwarded again. */
     <Q, R> void send(LeaderClient leader, Protocol<Q, R> protocol, Q request, Consumer<Result.Served<R>> served) {
         boolean isForwarded = isForwarded();
         Future<Result<R>> result = isForwarded
@@ -198,7 +199,7 @@ final class PendingRequest extends Deadlines.Entry {
             switch (last) {
                 case Result.Served<R> value -> served.accept(value);
                 case Result.Failed<R>(Failure failure) -> {
-                    if (isForwarded && !answered && failure.kind() == Failure.Kind.NO_LEADER) {
+                    if (isForwarded && !responded && failure.kind() == Failure.Kind.NO_LEADER) {
                         response.putHeader(Headers.NOT_LEADER, leader.leaderOf(shard));
                     }
                     fail(failure.httpError());
@@ -207,7 +208,7 @@ final class PendingRequest extends Deadlines.Entry {
         });
     }
 
-    /** Answers with a problem, unless it has been answered. */
+    /** Sends an error response, unless the request already has a response. */
     void fail(ApiException problem) {
         if (claim()) {
             response.headers().set(Headers.SHARD, Integer.toString(shard));

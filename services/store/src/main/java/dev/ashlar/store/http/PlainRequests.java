@@ -40,14 +40,14 @@ import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * The fast path for the {@link Shortcut}: a linearizable read of a key without a ttl from the local replica, without parameters
- * and conditions.
+ * The fast path behind the {@link Shortcut}: a linearizable read from the local replica, without parameters and
+ * conditions, of a key without a ttl.
  *
- * <p>Success is answered with the bytes that {@link Reads} would send. Whatever is invalid, refused or missing is given back, so
- * these errors have one source. On event loops.
+ * <p>A successful read gets the same bytes that {@link Reads} would send. Every other request falls back to the router,
+ * so that errors have one source. Runs on event loops.
  */
 @Singleton
-class PlainRequests implements Shortcut.Taker {
+class PlainRequests implements Shortcut.FastPath {
     private final ClusterMap map;
     private final Replicas replicas;
     private final Membership membership;
@@ -56,7 +56,7 @@ class PlainRequests implements Shortcut.Taker {
     private final ConnectionDrain drain;
     private final RequestDeadlines deadlines;
     private final RequestMetrics metrics;
-    private final Counter answered;
+    private final Counter served;
     private final Account account;
 
     @Inject
@@ -71,7 +71,7 @@ class PlainRequests implements Shortcut.Taker {
             MeterRegistry registry,
             StoreMemory memory) {
         this.account = memory.budget().defaultAccount();
-        this.answered = Counter.builder("ashlar_plain_requests")
+        this.served = Counter.builder("ashlar_plain_requests")
                 .description("Requests for keys that were served on the fast path")
                 .register(registry);
         this.map = map;
@@ -86,7 +86,7 @@ class PlainRequests implements Shortcut.Taker {
 
     void register(@Observes Router router, @ConfigProperty(name = "quarkus.http.port") int port, StoreConfig config) {
         if (config.accessLog()) {
-            // The access log is written by a route.
+            // The fast path stays off, since it would bypass the route that writes the access log.
             return;
         }
         ConnectionGuard.beforeFirstRead((first, requestRead) -> {
@@ -113,7 +113,7 @@ class PlainRequests implements Shortcut.Taker {
         } catch (ApiException invalid) {
             admitted = Optional.empty();
         }
-        admitted.ifPresentOrElse(Get::run, reply::giveBack);
+        admitted.ifPresentOrElse(Get::run, reply::fallBack);
     }
 
     private Optional<Get> admit(Channel channel, RequestHead head, Shortcut.Reply reply) {
@@ -122,13 +122,15 @@ class PlainRequests implements Shortcut.Taker {
         Replica replica = shards == 0 ? null : replicas.of(ShardHash.shardOf(key, shards));
         boolean isAdmitted = replica != null
                 && (replica.leads() || replica.mayAnswerReads())
-                && !drain.asked()
+                && !drain.isDraining()
                 && access.passesAgain(channel, head.authorization(), new Permission.Read(key))
                 && limit.tryBegin(false);
         return isAdmitted ? Optional.of(new Get(channel, reply, replica, key)) : Optional.empty();
     }
 
-    /** A read that has a place within the concurrency limit, on its way to exactly one outcome. */
+    /**
+     * A read that holds a slot of the concurrency limit. It either responds or falls back to the router, exactly once.
+     */
     private final class Get {
         private final Channel channel;
         private final Shortcut.Reply reply;
@@ -153,15 +155,15 @@ class PlainRequests implements Shortcut.Taker {
                         .readBarrier(
                                 KeyspaceRef.KEY_TABLE.tenant(),
                                 () -> barrier.end(this::read),
-                                failure -> barrier.end(this::giveBack));
+                                failure -> barrier.end(this::fallBack));
             }
         }
 
-        /** The wait for the read index, which ends once: by the engine or by the deadline. */
+        /** The wait for the read index. The Raft engine or the deadline ends it, whichever comes first. */
         private final class Barrier extends Deadlines.Entry {
             private boolean isOver;
 
-            /** Any thread. */
+            /** Ends the wait, and runs {@code next} unless it has already ended. May be called from any thread. */
             void end(Runnable next) {
                 channel.eventLoop().execute(() -> {
                     if (!isOver) {
@@ -174,7 +176,7 @@ class PlainRequests implements Shortcut.Taker {
 
             @Override
             protected void expired() {
-                end(Get.this::giveBack);
+                end(Get.this::fallBack);
             }
         }
 
@@ -187,16 +189,18 @@ class PlainRequests implements Shortcut.Taker {
             } catch (IOException unreadable) {
                 found = Optional.empty();
             }
-            found.ifPresentOrElse(this::answer, this::giveBack);
+            found.ifPresentOrElse(this::respond, this::fallBack);
         }
 
-        /** Without room the request takes the usual way, where it waits for memory. */
+        /**
+         * Whether memory for the response is available. If not, the request falls back to the router and waits there.
+         */
         private boolean hasRoomFor(Item item) {
             int bytes = item.value().length;
             return bytes <= Budget.UNRESERVED_BYTES || account.hasRoom(Resource.RESPONSE_BYTES, 2L * bytes);
         }
 
-        private void answer(Item item) {
+        private void respond(Item item) {
             StringBuilder head = new StringBuilder(384)
                     .append("HTTP/1.1 200 OK")
                     .append(CacheHeaders.lines())
@@ -210,14 +214,14 @@ class PlainRequests implements Shortcut.Taker {
                     .append(Writes.etag(item.revision()));
             Headers.valueType(head, item.contentType());
             head.append("\r\ncontent-length: ").append(item.value().length).append("\r\n\r\n");
-            answered.increment();
-            metrics.answered(Kind.GET, 200, end(), true);
-            reply.answer(head, item.value());
+            served.increment();
+            metrics.recordHttp(Kind.GET, 200, end(), true);
+            reply.respond(head, item.value());
         }
 
-        private void giveBack() {
+        private void fallBack() {
             end();
-            reply.giveBack();
+            reply.fallBack();
         }
 
         private long end() {

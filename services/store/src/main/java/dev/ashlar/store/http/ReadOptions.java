@@ -8,14 +8,14 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
 
 /**
- * How a client wants to read.
+ * The consistency, conditions and long-poll time of a read.
  *
- * @param maxStalenessMs how old a stale answer may be, in milliseconds; {@link Long#MAX_VALUE} for any age
- * @param conditions what the client has seen already
- * @param waitMs how long to wait for a change, in milliseconds; 0 for not at all
+ * @param maxStalenessMs maximum age of a stale read, in milliseconds; {@link Long#MAX_VALUE} for any age
+ * @param conditions the headers {@code If-Match} and {@code If-None-Match}
+ * @param waitMs how long to wait for a change, in milliseconds; 0 for no wait
  */
 record ReadOptions(boolean stale, long maxStalenessMs, Conditions conditions, long waitMs) {
-    /** Flag of a read that passes while a restore has closed the keys. */
+    /** Query flag of a restore's own reads, which are served while the keys are closed to clients. */
     static final String RESTORE = "restore";
 
     private static final Set<String> PARAMETERS = Set.of("consistency", "max_staleness", "wait", RESTORE);
@@ -27,7 +27,7 @@ record ReadOptions(boolean stale, long maxStalenessMs, Conditions conditions, lo
             return PLAIN;
         }
         QueryString query = QueryString.parse(rawQuery, PARAMETERS);
-        query.flag(RESTORE); // refuses another value than true or false
+        query.flag(RESTORE); // Throws unless the value is true or false.
         boolean stale = stale(query);
         if (query.has("max_staleness") && !stale) {
             throw bad("parameter 'max_staleness' needs consistency=stale");

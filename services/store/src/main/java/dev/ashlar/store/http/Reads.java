@@ -33,17 +33,16 @@ import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * The way of a read.
+ * Serves reads from the local replica, or forwards them to the leader.
  *
  * <ol>
- *   <li>Linearizable (the default), and this store leads with a lease: read the local state at once, on the event loop.
- *   <li>It leads without a lease: confirm leadership with a majority first (read index), then the same.
- *   <li>It does not lead, but has a voter: learn from the leader what is committed (read index), then read the local
- *       state. The leader is asked instead when that fails, and for keys with a ttl, since only the leader knows the
- *       time of the shard.
- *   <li>Neither: hand the request to the leader.
- *   <li>Stale: the local replica if it is a voter and fresh enough. Otherwise the leader is asked: a replica that is
- *       still being built lacks keys that were written long ago.
+ *   <li>A leader with a valid lease serves a linearizable read at once, on the event loop.
+ *   <li>A leader without a lease first confirms its leadership with a quorum (read index).
+ *   <li>A voting follower gets the read index from the leader, and then reads locally. It forwards the read if that
+ *       fails, or if the key has a ttl, since only the leader knows the shard's time.
+ *   <li>Any other store forwards the read.
+ *   <li>A stale read needs only a local voter that is fresh enough. Without a local voter it is forwarded, since a
+ *       replica that is still catching up may lack old keys.
  * </ol>
  */
 @Singleton
@@ -64,9 +63,9 @@ public class Reads {
         this.membership = membership;
     }
 
-    /** Responds from a replica that is as fresh as was asked for; what it throws is a fault of the disk. */
+    /** Responds from a replica that is fresh enough for the request. An {@code IOException} means a disk fault. */
     interface Source {
-        void answer(PendingRequest exchange, ReadOptions options, Replica replica) throws IOException;
+        void respond(PendingRequest exchange, ReadOptions options, Replica replica) throws IOException;
     }
 
     /** @param isKey whether the read is of the exchange's key, which a follower may serve */
@@ -81,7 +80,9 @@ public class Reads {
         send(new Read(exchange, options, this::item, true));
     }
 
-    /** Reads something else of the exchange's shard, which the leader serves. On the event loop of the request. */
+    /**
+     * Reads a shard's locks or history, which only the leader serves. Must be called on the event loop of the request.
+     */
     void read(PendingRequest exchange, ReadOptions options, Source source) {
         send(new Read(exchange, options, source, false));
     }
@@ -93,8 +94,8 @@ public class Reads {
     }
 
     /**
-     * Reads as requests for the leader. Each is forwarded as the client's own HTTP request, since its response may be
-     * large. The result is the other store's response, or empty when this store has responded to the client.
+     * The protocol that takes reads to the leader. Each read is forwarded as the client's own HTTP request, since its
+     * response may be large. The result is the other store's response, or empty if this store has responded.
      */
     private final class ReadProtocol implements Protocol<Read, Optional<Forwarded.Answered>> {
         @Override
@@ -133,7 +134,7 @@ public class Reads {
         }
     }
 
-    /** Whether the local replica has served a read; empty when it cannot even try. */
+    /** Tries a read on the local replica. The future says whether it was served; empty if no replica here can try. */
     private Optional<Future<Boolean>> serveHere(Read read) {
         Replica replica = replicas.of(read.exchange().shard());
         if (replica == null || (read.options().stale() && (!replica.votes() || replica.stopped()))) {
@@ -179,7 +180,7 @@ public class Reads {
 
     private boolean serveAsFollower(Read read, Replica replica) {
         PendingRequest exchange = read.exchange();
-        if (exchange.isAnswered()) {
+        if (exchange.hasResponded()) {
             return true;
         }
         if (isClosed(exchange, replica)) {
@@ -188,7 +189,7 @@ public class Reads {
         try {
             Optional<Item> item = replica.kv().keys(exchange.keyspace()).get(exchange.key());
             if (item.isEmpty() || item.get().expiresAtMs() == 0) {
-                answer(exchange, read.options(), replica, item);
+                respond(exchange, read.options(), replica, item);
                 return true;
             }
         } catch (ApiException refused) {
@@ -216,11 +217,11 @@ public class Reads {
     }
 
     private void serve(PendingRequest exchange, ReadOptions options, Replica replica, Source source) {
-        if (exchange.isAnswered()) {
+        if (exchange.hasResponded()) {
             return;
         }
         try {
-            source.answer(exchange, options, replica);
+            source.respond(exchange, options, replica);
         } catch (ApiException refused) {
             exchange.fail(refused);
         } catch (IOException unreadable) {
@@ -236,7 +237,7 @@ public class Reads {
         if (isClosed(exchange, replica)) {
             exchange.fail(KeyTableStatus.closedError());
         } else {
-            answer(
+            respond(
                     exchange,
                     options,
                     replica,
@@ -250,7 +251,7 @@ public class Reads {
                 && !QueryString.findFlag(exchange.request().query(), ReadOptions.RESTORE);
     }
 
-    private void answer(PendingRequest exchange, ReadOptions options, Replica replica, Optional<Item> found) {
+    private void respond(PendingRequest exchange, ReadOptions options, Replica replica, Optional<Item> found) {
         CharSequence consistency = options.stale() ? Headers.STALE : Headers.LINEARIZABLE;
         if (found.isEmpty()) {
             if (exchange.parks(404)) {
@@ -292,7 +293,7 @@ public class Reads {
         }
     }
 
-    /** What is left of the item's time to live; a replica that does not lead knows only the time of the last entry. */
+    /** The item's remaining time to live. A follower knows the shard's time only as of the last applied entry. */
     private static long leftMs(Item item, Replica replica) {
         long nowMs = replica.leads() ? replica.nowMs() : replica.kv().timeMs();
         return Math.max(0, item.expiresAtMs() - nowMs);

@@ -11,7 +11,7 @@ import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.forward.Forwarded;
 import dev.ashlar.store.forward.Protocol;
 
-/** A read as another store gets it, and that store's response as the client gets it. */
+/** Builds the request that forwards a read to another store, and copies that store's response to the client. */
 final class Relay {
     private Relay() {}
 

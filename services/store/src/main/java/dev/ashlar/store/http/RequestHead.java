@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The head of a request of HTTP/1.1, as far as the {@link Shortcut} needs it. The parser takes only the strictest form, of which
- * every other parser finds the same end.
+ * The parts of an HTTP/1.1 request head that the {@link Shortcut} needs. The parser accepts only the strictest syntax,
+ * so that it cannot disagree with another parser about where a request ends.
  *
- * @param bytes length of the head with its empty line
- * @param authorization value of that header; empty without it
- * @param isPlain whether the request has one host, and no header that could change its meaning
+ * @param bytes length of the head, including its empty line
+ * @param authorization value of the {@code Authorization} header
+ * @param isPlain whether the request has one {@code Host}, and no header that could change the response
  */
 record RequestHead(
         String method, String target, int bytes, int bodyBytes, Optional<String> authorization, boolean isPlain) {
@@ -41,13 +41,13 @@ record RequestHead(
             "uber-trace-id",
             "x-amzn-trace-id");
 
-    /** What the first bytes of a request are. */
+    /** The result of parsing the first bytes of a request. */
     sealed interface Parsed {}
 
     record Whole(RequestHead head) implements Parsed {}
 
     enum NoHead implements Parsed {
-        /** More bytes may make it one. */
+        /** The head has not arrived completely. */
         INCOMPLETE,
         /** Only a full parser can tell where the request ends, or whether the connection goes on. */
         UNUSUAL
@@ -57,7 +57,6 @@ record RequestHead(
         return new Parser(bytes, length).head();
     }
 
-    /** Reader of one head. */
     private static final class Parser {
         private final byte[] in;
         private final int length;
@@ -121,7 +120,7 @@ record RequestHead(
                     isPlain && hosts == 1));
         }
 
-        /** Returns false for an unusual header. */
+        /** Parses a header line. Returns false if the request needs the full HTTP decoder. */
         private boolean header(int from, int end) {
             int colon = from;
             while (colon < end && isNameCharacter(in[colon])) {
@@ -183,7 +182,7 @@ record RequestHead(
             return name > from && port >= 0 && port <= 0xffff;
         }
 
-        /** The number in some digits; -1 for anything else. */
+        /** Parses a decimal number. Returns -1 if the bytes are not one. */
         private int number(int from, int end) {
             int number = end == from || end - from > LENGTH_DIGITS_MAX ? -1 : 0;
             for (int i = from; i < end && number >= 0; i++) {

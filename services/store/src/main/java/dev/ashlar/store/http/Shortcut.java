@@ -15,17 +15,18 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.timeout.IdleStateHandler;
 
 /**
- * Handler in front of a connection's HTTP decoder that offers plain requests without a body to {@link PlainRequests}. Decoder, server and router
- * cost more than a read itself (ADR 016).
+ * Netty handler before the HTTP decoder that offers plain requests without a body to {@link PlainRequests}. The
+ * decoder, the server and the router cost more than a read itself (ADR 016).
  *
  * <ol>
- *   <li>It finds where each request ends. A request that is not taken, or is given back, goes on to the decoder unchanged.
- *   <li>It offers a request only while no other one is in flight, so responses keep their order.
- *   <li>It leaves the connection for good at an {@linkplain RequestHead.NoHead#UNUSUAL unusual} request, and at a client that sends
- *       a request before it has read the last response.
+ *   <li>The handler finds the end of each request. A request that the fast path does not serve reaches the decoder
+ *       unchanged.
+ *   <li>It offers a request only while no other request is in flight, so responses keep their order.
+ *   <li>It removes itself from the connection at an {@linkplain RequestHead.NoHead#UNUSUAL unusual} request, and when
+ *       the client pipelines requests.
  * </ol>
  *
- * <p>Belongs to the event loop of its connection.
+ * <p>Confined to the event loop of its connection.
  */
 final class Shortcut extends ChannelInboundHandlerAdapter {
     /** Names of Vert.x's handlers. */
@@ -35,26 +36,26 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
     private static final String IDLE = "idle";
 
     /** A handler that may serve a request without the decoder. */
-    interface Taker {
-        /** Whether to {@link #take} a request. */
+    interface FastPath {
+        /** Whether the fast path may be able to serve a request, so that {@link #take} should be called. */
         boolean wants(RequestHead head);
 
-        /** Calls one method of the reply exactly once, on the event loop: at once or later. */
+        /** Serves a request. Calls exactly one method of the reply on the event loop, at once or later. */
         void take(Channel channel, RequestHead head, Reply reply);
     }
 
-    /** Outcome of a request that was taken. */
+    /** Receives the outcome of a request on the fast path. */
     interface Reply {
-        void answer(CharSequence head, byte[] body);
+        void respond(CharSequence head, byte[] body);
 
-        /** Nothing was changed, and the request shall take the usual way. */
-        void giveBack();
+        /** Passes the request to the decoder and the router. The fast path has changed nothing. */
+        void fallBack();
     }
 
-    private final Taker taker;
+    private final FastPath fastPath;
     private final Runnable requestRead;
     private ChannelHandlerContext context;
-    /** Bytes that have come and were not handed on. They begin with a request, unless {@link #bodyLeft} is above 0. */
+    /** Received bytes that the decoder has not seen. They begin with a request, unless {@link #bodyLeft} is above 0. */
     private ByteBuf unread = Unpooled.EMPTY_BUFFER;
     /** Bytes of the present request that are still to be handed to the decoder. */
     private long bodyLeft;
@@ -64,20 +65,21 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
     private boolean isAtDecoder;
     private boolean hasLeft;
 
-    private Shortcut(Taker taker, Runnable requestRead) {
-        this.taker = taker;
+    private Shortcut(FastPath fastPath, Runnable requestRead) {
+        this.fastPath = fastPath;
         this.requestRead = requestRead;
     }
 
     /**
      * Adds a shortcut to a connection before its first byte is read.
      *
-     * @param first the first handler, behind which TLS may follow
-     * @param requestRead is told of each request that the decoder does not see
+     * @param first the first handler of the pipeline, which the TLS handler may follow
+     * @param requestRead called for each request that the decoder does not see
      */
-    static void add(ChannelHandlerContext first, Taker taker, Runnable requestRead) {
+    static void add(ChannelHandlerContext first, FastPath fastPath, Runnable requestRead) {
         ChannelPipeline pipeline = first.pipeline();
-        pipeline.addAfter(pipeline.get("ssl") == null ? first.name() : "ssl", null, new Shortcut(taker, requestRead));
+        pipeline.addAfter(
+                pipeline.get("ssl") == null ? first.name() : "ssl", null, new Shortcut(fastPath, requestRead));
     }
 
     @Override
@@ -106,7 +108,7 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
             return false;
         }
         context = own;
-        pipeline.addAfter(ENCODER, null, new AnswerEnds());
+        pipeline.addAfter(ENCODER, null, new ResponseEndDetector());
         if (pipeline.get(IDLE) instanceof IdleStateHandler behind) {
             pipeline.remove(behind);
             pipeline.addBefore(
@@ -140,7 +142,7 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
     }
 
     private void request(RequestHead head, byte[] bytes) {
-        if (!head.isPlain() || head.bodyBytes() > 0 || !taker.wants(head)) {
+        if (!head.isPlain() || head.bodyBytes() > 0 || !fastPath.wants(head)) {
             isAtDecoder = true;
             bodyLeft = head.bytes() + head.bodyBytes();
             pass();
@@ -150,7 +152,7 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
             take(head.bytes()).release();
             requestRead.run();
             isTaken = true;
-            taker.take(context.channel(), head, new Taken(bytes));
+            fastPath.take(context.channel(), head, new Taken(bytes));
         }
     }
 
@@ -186,7 +188,7 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
         own.fireChannelInactive();
     }
 
-    /** A request that was taken. */
+    /** A request that the fast path is serving. Keeps the raw bytes for a fallback to the decoder. */
     private final class Taken implements Reply {
         private final byte[] request;
 
@@ -195,18 +197,18 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
         }
 
         @Override
-        public void answer(CharSequence head, byte[] body) {
+        public void respond(CharSequence head, byte[] body) {
             isTaken = false;
             if (!hasLeft) {
-                ByteBuf answer = context.alloc().ioBuffer(head.length() + body.length);
-                answer.writeCharSequence(head, StandardCharsets.ISO_8859_1);
-                var unused = context.writeAndFlush(answer.writeBytes(body));
+                ByteBuf response = context.alloc().ioBuffer(head.length() + body.length);
+                response.writeCharSequence(head, StandardCharsets.ISO_8859_1);
+                var unused = context.writeAndFlush(response.writeBytes(body));
                 leaveWhenPaused();
             }
         }
 
         @Override
-        public void giveBack() {
+        public void fallBack() {
             isTaken = false;
             if (!hasLeft) {
                 isAtDecoder = true;
@@ -233,8 +235,8 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Observer of the responses that take the usual way. */
-    private final class AnswerEnds extends ChannelOutboundHandlerAdapter {
+    /** Detects the end of each response that the router sends, after which the fast path may serve requests again. */
+    private final class ResponseEndDetector extends ChannelOutboundHandlerAdapter {
         @Override
         public void write(ChannelHandlerContext own, Object message, ChannelPromise promise) {
             if (message instanceof LastHttpContent) {

@@ -3,20 +3,19 @@ package dev.ashlar.store.http;
 import io.vertx.core.Vertx;
 
 /**
- * A read that waits for a change ({@code ?wait=}), at the store that the client asked.
+ * A long poll ({@code ?wait=}), which waits at the store that the client called.
  *
  * <ol>
- *   <li>Listen to the key first, then read: a change after the read is sure to be heard.
- *   <li>An answer that tells the client nothing new is not given but parked: 304; 404 when the client has not seen the
- *       key.
- *   <li>After each change, and once more when the time is over, read again, as linearizable as any read; what the last
- *       one says is the answer.
+ *   <li>Subscribe to the key before reading it, so that no later change is missed.
+ *   <li>Withhold ("park") a response that tells the client nothing new: a 304, or a 404 without {@code If-None-Match}.
+ *   <li>Read again after each change, and once more at the timeout. Each read has the requested consistency, and the
+ *       last one gives the response.
  * </ol>
  *
- * <p>On the event loop of the request.
+ * <p>Runs on the event loop of the request.
  */
 final class WaitingRead {
-    /** Reads, for one exchange. */
+    /** Performs one read of the key. */
     interface Reader {
         void read(PendingRequest exchange);
     }
@@ -24,8 +23,9 @@ final class WaitingRead {
     /** Source of the changes of the key. */
     interface Changes {
         /**
-         * Runs {@code ready} once, when no later change can be missed, then {@code changed} after each change, and {@code ended} if
-         * it cannot go on. All run in later tasks of the request's event loop. Returns what stops it.
+         * Subscribes to the key. Runs {@code ready} once no later change can be missed, {@code changed} after each
+         * change, and {@code ended} if the subscription fails. All run in later tasks of the request's event loop.
+         * Returns the action that unsubscribes.
          */
         Runnable listen(Runnable ready, Runnable changed, Runnable ended);
     }
@@ -36,7 +36,7 @@ final class WaitingRead {
     private PendingRequest exchange;
     private Runnable stopListening = () -> {};
 
-    /** No timer has a negative number, so a read whose listener was refused cancels none. */
+    /** ID of the timeout's timer. Vert.x's IDs are never negative, so cancelling -1 does nothing. */
     private long timer = -1;
 
     private boolean parked;
@@ -51,10 +51,10 @@ final class WaitingRead {
     }
 
     /**
-     * Begins to wait.
+     * Starts a long poll.
      *
-     * @param once reads for {@code first}, which has its deadline already
-     * @param reader reads for those after it
+     * @param once performs the first read, which already has its deadline
+     * @param reader performs the later reads
      */
     static void start(
             Vertx vertx, Changes changes, PendingRequest first, ReadOptions options, Reader once, Reader reader) {
@@ -62,11 +62,11 @@ final class WaitingRead {
         first.waits(waiting);
         waiting.stopListening = changes.listen(() -> once.read(first), waiting::changed, waiting::timeIsOver);
         waiting.timer = vertx.setTimer(options.waitMs(), over -> waiting.timeIsOver());
-        // Not the end handler: it is that of the admission. Whoever answers closes this, see PendingRequest.claim.
+        // Admission control owns the end handler. PendingRequest.claim closes the poll when a response is sent.
         first.request().response().closeHandler(gone -> waiting.close());
     }
 
-    /** Whether this answer is not to be given now. */
+    /** Whether a response with this status is withheld until the key changes. */
     boolean parks(int status) {
         boolean nothingNew =
                 status == 304 || (status == 404 && !options.conditions().hasNoneMatch());
@@ -75,7 +75,7 @@ final class WaitingRead {
         }
         parked = true;
         if (changed) {
-            // Not from within the read that is just ending.
+            // Read again in a later task, since the current read is still on the stack.
             exchange.onLoop(this::again);
         }
         return true;
@@ -102,7 +102,7 @@ final class WaitingRead {
         }
     }
 
-    /** It is answered, or nobody waits any more. */
+    /** Ends the poll, after a response or a disconnect. */
     void close() {
         vertx.cancelTimer(timer);
         stopListening.run();

@@ -23,8 +23,8 @@ import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.membership.Membership;
 
 /**
- * Puts and deletions of one key, once they are known to be valid. The {@link LeaderClient} takes the command to the log
- * of its shard, and this class turns the result into a response. On the event loop of the request.
+ * Executes validated puts and deletions of one key. The {@link LeaderClient} takes the command to the log of its shard,
+ * and this class turns the result into a response. Runs on the event loop of the request.
  */
 @Singleton
 public class Writes {
@@ -32,7 +32,7 @@ public class Writes {
     private final CommandProtocol commands;
     private final Membership membership;
 
-    /** What the attempts of one write share. */
+    /** State that all attempts of one write share. */
     private record Write(PendingRequest exchange, Optional<LeasedPut> leased, long beganNanos) {}
 
     @Inject
@@ -115,10 +115,10 @@ public class Writes {
 
     private void preconditionFailed(Write write, KvCommand command, KvResult.PreconditionFailed failed) {
         PendingRequest exchange = write.exchange();
-        if (exchange.isAnswered()) {
+        if (exchange.hasResponded()) {
             return;
         }
-        // The log checks one revision at a time; the client may have named several, or those that it does not want.
+        // A command checks one revision, but the headers may allow several. Retry if they allow the current one.
         Optional<Precondition> another = Conditions.of(exchange.request()).preconditionAt(failed.currentRevision());
         if (another.isPresent()) {
             if (System.nanoTime() - write.beganNanos() < TimeUnit.MILLISECONDS.toNanos(Limits.WRITE_TIMEOUT_MS)) {

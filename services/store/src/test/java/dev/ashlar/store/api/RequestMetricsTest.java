@@ -24,7 +24,7 @@ class RequestMetricsTest {
 
     @Test
     void bothApisAreInTheReleasedSeriesWithTheReleasedLabels() {
-        metrics.answered(Kind.PUT, 200, MS, true);
+        metrics.recordHttp(Kind.PUT, 200, MS, true);
         metrics.of("etcd", "Put", Kind.PUT).record(Outcome.UNAVAILABLE, 3_000 * MS, true);
 
         String http = "api=\"http\",kind=\"put\",method=\"put\",outcome=\"ok\",";
@@ -43,7 +43,7 @@ class RequestMetricsTest {
     void bothApisAreInTheLoadOfTheDashboard() {
         recent.at(0);
 
-        metrics.answered(Kind.GET, 200, MS, true);
+        metrics.recordHttp(Kind.GET, 200, MS, true);
         metrics.of("etcd", "Put", Kind.PUT).record(Outcome.UNAVAILABLE, 3_000 * MS, true);
         metrics.of("etcd", "Lock", Kind.LOCK).record(Outcome.OK, 50_000 * MS, false);
 
@@ -60,7 +60,7 @@ class RequestMetricsTest {
         long before = threads.getCurrentThreadAllocatedBytes();
         for (int i = 0; i < requests; i++) {
             put.record(Outcome.OK, i, true);
-            metrics.answered(Kind.GET, 200, i, true);
+            metrics.recordHttp(Kind.GET, 200, i, true);
         }
 
         // One object for each request would be 16 bytes or more; the rest is for classes that are loaded.

@@ -37,7 +37,7 @@ class ShortcutTest {
                 .addLast("first", new ChannelInboundHandlerAdapter())
                 .addLast("httpDecoder", new ChannelInboundHandlerAdapter())
                 .addLast("httpEncoder", new HttpResponseEncoder());
-        Shortcut.Taker taker = new Shortcut.Taker() {
+        Shortcut.FastPath fastPath = new Shortcut.FastPath() {
             @Override
             public boolean wants(RequestHead head) {
                 return head.target().equals("/wanted");
@@ -49,7 +49,7 @@ class ShortcutTest {
                 reply = outcome;
             }
         };
-        Shortcut.add(channel.pipeline().firstContext(), taker, () -> requestsRead++);
+        Shortcut.add(channel.pipeline().firstContext(), fastPath, () -> requestsRead++);
     }
 
     @AfterEach
@@ -78,8 +78,8 @@ class ShortcutTest {
         channel.releaseOutbound();
     }
 
-    private void answer() {
-        reply.answer("head ", "body".getBytes(US_ASCII));
+    private void respond() {
+        reply.respond("head ", "body".getBytes(US_ASCII));
     }
 
     private boolean hasLeft() {
@@ -89,7 +89,7 @@ class ShortcutTest {
     @Test
     void aRequestIsTakenHoweverItsBytesAreCut() {
         WANTED.chars().forEach(one -> send(Character.toString(one)));
-        answer();
+        respond();
 
         assertThat(taken).containsExactly("/wanted");
         assertThat(requestsRead).isOne();
@@ -102,7 +102,7 @@ class ShortcutTest {
         send(OTHER);
         answerByDecoder();
         send(WANTED);
-        reply.giveBack();
+        reply.fallBack();
         answerByDecoder();
         send(WANTED);
 
@@ -141,7 +141,7 @@ class ShortcutTest {
         assertThat(decoded()).isEmpty();
         assertThat(channel.config().isAutoRead()).isFalse();
 
-        answer();
+        respond();
 
         assertThat(decoded()).isEqualTo(OTHER);
         assertThat(channel.config().isAutoRead()).isTrue();
@@ -152,7 +152,7 @@ class ShortcutTest {
         send(WANTED);
         send(OTHER);
 
-        reply.giveBack();
+        reply.fallBack();
 
         assertThat(decoded()).isEqualTo(WANTED + OTHER);
     }
@@ -189,7 +189,7 @@ class ShortcutTest {
         send(WANTED);
         var unused = channel.close();
 
-        answer();
+        respond();
 
         assertThat(channel.outboundMessages()).isEmpty();
     }

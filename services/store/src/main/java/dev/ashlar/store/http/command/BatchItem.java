@@ -18,7 +18,7 @@ import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.kv.row.ContentTypes;
 
-/** One item of a batch as JSON, and its answer. Pure. */
+/** Parses the items of a batch, and writes their results as JSON. Pure. */
 final class BatchItem {
     static final Set<String> FIELDS =
             Set.of("op", "key", "value", "text", "content_type", "ttl", "revision", "absent", "idempotency_key");
@@ -73,8 +73,8 @@ final class BatchItem {
         };
     }
 
-    /** The status that the same write would have alone. */
-    private static int status(Outcome outcome) {
+    /** The HTTP status that the write would have as a single request. */
+    static int status(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Failed(ApiException problem) -> problem.code().status();
             case Outcome.Applied(KvResult.Written written) -> written.created() ? 201 : 200;
@@ -95,7 +95,8 @@ final class BatchItem {
                 write(json, result);
             }
             json.writeEndArray();
-            json.writeNumberField("failed", results.stream().filter(Result::isFailure).count());
+            json.writeNumberField(
+                    "failed", results.stream().filter(Result::isFailure).count());
         });
     }
 
@@ -137,7 +138,8 @@ final class BatchItem {
                                 ? "the key exists at revision " + failed.currentRevision()
                                 : "there is no such key");
             }
-            case Outcome.Applied(KvResult.Rejected(ErrorCode code, String detail)) -> JsonText.error(json, code, detail);
+            case Outcome.Applied(KvResult.Rejected(ErrorCode code, String detail)) ->
+                JsonText.error(json, code, detail);
             case Outcome.Failed(ApiException problem) -> JsonText.error(json, problem.code(), problem.getMessage());
             case Outcome.Applied(KvResult other) ->
                 throw new IllegalStateException("an item got the unexpected result " + other);

@@ -17,16 +17,16 @@ import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.kv.command.KvCommand;
 
 /**
- * Takes writes in any number, has them applied, and gives the answers in the order of the writes.
+ * Pipeline that submits any number of writes, and emits their results in the order of the writes.
  *
  * <ol>
- *   <li>Each shard has at most one group of writes on its way; the next goes when its answer is there. So writes of one
- *       key are applied in their order, and shards do not wait for each other.
- *   <li>An answer waits for those before it. What waits, in either direction, is bounded: when {@link #full()}, offer
- *       nothing until {@code emitted} was called.
+ *   <li>Each shard has at most one group of writes in flight. So the writes of one key are applied in order, and shards
+ *       do not wait for each other.
+ *   <li>A result waits for all earlier results. For backpressure, the caller offers nothing while the pipe is
+ *       {@link #full()}, and checks again when {@code emitted} is called.
  * </ol>
  *
- * <p>On one event loop.
+ * <p>Confined to one event loop.
  */
 final class BatchPipe {
     static final int WINDOW_ITEMS = 2_048;
@@ -34,18 +34,18 @@ final class BatchPipe {
     private static final int GROUP_ITEMS = 256;
     private static final long GROUP_BYTES = 1 << 20;
 
-    /** Has writes of one shard applied, in their order: {@link Commands#submit}. */
+    /** Submits writes to one shard, in their order. See {@link Commands#submit}. */
     @FunctionalInterface
     interface Submit {
-        /** Calls {@code done} once with an outcome for each of them, or throws and does nothing. */
+        /** Calls {@code done} once with the outcome of each write, or throws and submits nothing. */
         void to(int shard, List<CommandCall> calls, Consumer<List<Outcome>> done);
     }
 
     /**
-     * Where a write came from, for its answer.
+     * Identifies a write in the response.
      *
-     * @param line its number from 1; 0 in a document, whose answers are found by their order
-     * @param key empty when it could not be read
+     * @param line line number, from 1; 0 in a JSON batch, whose results are identified by their position
+     * @param key empty if the key could not be parsed
      */
     record Origin(long line, String key) {}
 
@@ -81,8 +81,8 @@ final class BatchPipe {
     private boolean stopped;
 
     /**
-     * @param emit takes each answer, in order
-     * @param emitted is called after one or more answers were given out
+     * @param emit receives each result, in order
+     * @param emitted called after one or more results were emitted
      */
     BatchPipe(Submit submit, BiConsumer<Origin, Outcome> emit, Runnable emitted) {
         this.submit = submit;
@@ -94,7 +94,7 @@ final class BatchPipe {
         return order.size() >= WINDOW_ITEMS || bytes >= WINDOW_BYTES;
     }
 
-    /** Size of the writes that have no answer yet. */
+    /** Bytes of the writes whose results have not been emitted yet. */
     long bytes() {
         return bytes;
     }
@@ -103,22 +103,22 @@ final class BatchPipe {
         return order.isEmpty();
     }
 
-    /** Nobody waits for answers any more: what has not been sent is dropped. */
+    /** Drops the writes that have not been submitted, and emits no further result. */
     void stop() {
         stopped = true;
         lanes.values().forEach(lane -> lane.waiting.clear());
         order.clear();
     }
 
-    /** An item that was refused before it had a command. */
+    /** Adds the error of an invalid item to the results, in its position. */
     void refused(Origin origin, ApiException problem) {
         Entry entry = new Entry(origin, 0, Optional.empty());
         entry.outcome = new Outcome.Failed(problem);
         order.addLast(entry);
-        give();
+        emitReady();
     }
 
-    /** Takes a write, which waits for the next {@link #send}. */
+    /** Queues a write until the next {@link #send}. */
     void offer(int shard, long line, CommandCall call) {
         long size = call.command() instanceof KvCommand.Put put ? put.value().length + 256L : 256L;
         Entry entry = new Entry(new Origin(line, BatchItem.key(call.command())), size, Optional.of(call));
@@ -127,10 +127,7 @@ final class BatchPipe {
         lanes.computeIfAbsent(shard, Lane::new).waiting.addLast(entry);
     }
 
-    /**
-     * Sends what has been offered, to be called after the last write that is there: writes that are sent together share
-     * a log entry.
-     */
+    /** Submits the queued writes. Call after the last available write, since writes sent together share a log entry. */
     void send() {
         lanes.values().forEach(this::send);
     }
@@ -152,14 +149,14 @@ final class BatchPipe {
         }
         lane.busy = true;
         try {
-            submit.to(lane.shard, calls, outcomes -> took(lane, group, outcomes));
+            submit.to(lane.shard, calls, outcomes -> onOutcomes(lane, group, outcomes));
         } catch (ApiException refused) {
-            // Whoever comes after it in the stream is served all the same.
-            took(lane, group, Collections.nCopies(group.size(), new Outcome.Failed(refused)));
+            // Only this group fails. Later writes of the stream are still submitted.
+            onOutcomes(lane, group, Collections.nCopies(group.size(), new Outcome.Failed(refused)));
         }
     }
 
-    private void took(Lane lane, List<Entry> group, List<Outcome> outcomes) {
+    private void onOutcomes(Lane lane, List<Entry> group, List<Outcome> outcomes) {
         lane.busy = false;
         if (stopped) {
             return;
@@ -168,10 +165,10 @@ final class BatchPipe {
             group.get(i).outcome = outcomes.get(i);
         }
         send(lane);
-        give();
+        emitReady();
     }
 
-    private void give() {
+    private void emitReady() {
         boolean any = false;
         while (!order.isEmpty() && order.getFirst().outcome != null) {
             Entry entry = order.removeFirst();

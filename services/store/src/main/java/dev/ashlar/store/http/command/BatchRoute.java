@@ -41,21 +41,21 @@ import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * {@code POST /v1/batch}.
+ * {@code POST /v1/batch}, in two formats.
  *
  * <ol>
- *   <li>JSON: all items are read and checked before the first is applied; one that is not valid refuses the request.
- *       200 when every item succeeded, else 207.
- *   <li>{@code application/x-ndjson}: an item per line, of any number; an answer per line in the same order, while
- *       items still come. Reading stops while too much is on its way, or the client does not take its answers. A line
- *       that is not valid is answered with its problem, and the next is read; so is one that the token does not permit
- *       any more. An answer that is a problem has the number of the line, and its key when that can be read.
+ *   <li>JSON: all items are parsed before the first is applied, and an invalid item refuses the whole request. The
+ *       status is 200 if every item succeeded, and 207 otherwise.
+ *   <li>{@code application/x-ndjson}: any number of items, one on each line. The results stream back in the same order
+ *       while items still arrive. Reading pauses while too many writes are in flight, or the client reads no results.
+ *       An invalid or forbidden line gets an error with its line number and, if readable, its key, and the stream
+ *       continues.
  * </ol>
  */
 @Singleton
 public class BatchRoute {
     private static final int STREAMS_MAX = 32;
-    /** A value in base64, a key in escapes, and the names of the fields. */
+    /** Longest line: the largest value in base64, a fully escaped key, and the field names. */
     private static final int LINE_BYTES_MAX = Limits.VALUE_BYTES_MAX / 3 * 4 + 6 * Limits.KEY_BYTES_MAX + 2_048;
 
     private final KeyScopes scopes;
@@ -135,11 +135,11 @@ public class BatchRoute {
             return;
         }
         boolean isLimited = !valueLimit.exempts(request, body, items);
-        Document answer = new Document(request, items.size());
+        Document batch = new Document(request, items.size());
         for (int i = 0; i < items.size(); i++) {
-            offer(request, answer.pipe, items.get(i), 0, scope, i == 0, isLimited);
+            offer(request, batch.pipe, items.get(i), 0, scope, i == 0, isLimited);
         }
-        answer.pipe.send();
+        batch.pipe.send();
     }
 
     /**
@@ -160,7 +160,7 @@ public class BatchRoute {
         int shard = ShardHash.shardOf(key, scope.shards());
         CommandCall call;
         try {
-            // The gate let any token in: the keys stand in the body.
+            // The access filter accepts any token for a batch, since the keys are in the body.
             access.require(request, scope.need(new Permission.Write(key)));
             if (isLimited) {
                 valueLimit.check(item.command());
@@ -177,11 +177,11 @@ public class BatchRoute {
         pipe.offer(shard, line, call);
     }
 
-    /** A batch that is answered as one document. */
+    /** A JSON batch, whose results are sent as one document. */
     private final class Document {
         private final HttpServerRequest request;
         private final List<BatchItem.Result> results = new ArrayList<>();
-        private final BatchPipe pipe = new BatchPipe(commands::submit, this::answer, () -> {});
+        private final BatchPipe pipe = new BatchPipe(commands::submit, this::onResult, () -> {});
         private final int items;
 
         Document(HttpServerRequest request, int items) {
@@ -189,7 +189,7 @@ public class BatchRoute {
             this.items = items;
         }
 
-        private void answer(BatchPipe.Origin origin, Outcome outcome) {
+        private void onResult(BatchPipe.Origin origin, Outcome outcome) {
             results.add(new BatchItem.Result(origin, outcome));
             if (results.size() == items) {
                 int status = results.stream().anyMatch(BatchItem.Result::isFailure) ? 207 : 200;
@@ -198,14 +198,14 @@ public class BatchRoute {
         }
     }
 
-    /** A batch that comes and is answered line by line. On its event loop. */
+    /** A streamed batch, whose items and results are JSON lines. Confined to its event loop. */
     private final class Stream {
         private final HttpServerRequest request;
         private final HttpServerResponse response;
         private final KeyScope scope;
         private final Optional<FencingToken> fence;
         private final Lines lines = new Lines(LINE_BYTES_MAX);
-        private final BatchPipe pipe = new BatchPipe(commands::submit, this::answer, this::flush);
+        private final BatchPipe pipe = new BatchPipe(commands::submit, this::onResult, this::flush);
         private final List<BatchItem.Result> unsent = new ArrayList<>();
         private final Account account;
         private final Reservation memory;
@@ -235,7 +235,7 @@ public class BatchRoute {
                 pipe.send();
                 flush();
             });
-            bodies.invite(request);
+            bodies.sendContinue(request);
         }
 
         private void more(Buffer piece) {
@@ -252,7 +252,7 @@ public class BatchRoute {
                 request.handler(discarded -> {});
             }
             pipe.send();
-            breathe();
+            applyBackpressure();
         }
 
         private void line(byte[] line) {
@@ -260,7 +260,7 @@ public class BatchRoute {
                 return;
             }
             if (!begun && JsonFields.isWide(line)) {
-                // Its lines cannot even be told apart, and none was taken yet.
+                // UTF-16 and UTF-32 cannot be split at a line feed byte. No item has been submitted yet.
                 over();
                 response.setChunked(false);
                 calls.fail(
@@ -281,7 +281,7 @@ public class BatchRoute {
             }
         }
 
-        private void answer(BatchPipe.Origin origin, Outcome outcome) {
+        private void onResult(BatchPipe.Origin origin, Outcome outcome) {
             unsent.add(new BatchItem.Result(origin, outcome));
         }
 
@@ -297,22 +297,24 @@ public class BatchRoute {
                 response.end();
                 over();
             } else {
-                breathe();
+                applyBackpressure();
             }
         }
 
-        /** Reads on, or not for now. */
-        private void breathe() {
+        /**
+         * Pauses or resumes the request body, depending on the writes in flight, free memory and the client's reading.
+         */
+        private void applyBackpressure() {
             if (over || ended) {
                 return;
             }
-            // Writes that are read already count in any case. Without room for more, the stream waits for their
-            // answers.
+            // Writes that were already read are always charged. Without memory for another line, the stream waits for
+            // their results.
             memory.resize(2 * pipe.bytes());
             boolean hasRoom = pipe.isEmpty() || account.hasRoom(Resource.REQUEST_BYTES, LINE_BYTES_MAX);
             if (response.writeQueueFull()) {
                 request.pause();
-                response.drainHandler(drained -> breathe());
+                response.drainHandler(drained -> applyBackpressure());
             } else if (!hasRoom || pipe.full()) {
                 request.pause();
             } else {

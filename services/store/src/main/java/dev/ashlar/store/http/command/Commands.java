@@ -25,7 +25,7 @@ class Commands {
         this.protocol = protocol;
     }
 
-    /** One command that is applied also when its client has gone. */
+    /** Submits a command that is not cancelled when its client disconnects. */
     void submit(int shard, CommandCall call, Consumer<Outcome> done) {
         submit(shard, call, LeaderClient.NEVER_CANCELLED, done);
     }
@@ -34,14 +34,14 @@ class Commands {
         leader.send(protocol, shard, call, isCancelled).map(Outcome::of).onSuccess(done::accept);
     }
 
-    /** Commands in their order; the outcomes in the same. */
+    /** Submits commands in order. The outcomes have the same order. */
     void submit(int shard, List<CommandCall> calls, Consumer<List<Outcome>> done) {
         leader.sendAll(protocol, shard, calls, LeaderClient.NEVER_CANCELLED)
                 .onSuccess(
                         results -> done.accept(results.stream().map(Outcome::of).toList()));
     }
 
-    /** One command for each shard, at the same time. The outcomes come in the order of the shards. */
+    /** Submits a command to all shards concurrently. The outcomes are in the order of the shards. */
     void submitToAll(int shards, CommandCall call, Consumer<List<Outcome>> done) {
         List<Future<Outcome>> outcomes = IntStream.range(0, shards)
                 .mapToObj(shard -> leader.send(protocol, shard, call, LeaderClient.NEVER_CANCELLED)

@@ -28,8 +28,8 @@ import dev.ashlar.store.forward.command.LocalCommands;
 import dev.ashlar.store.membership.ClusterMap;
 
 /**
- * {@code POST /internal/v1/shards/{id}/commands}: commands that another store has checked and sends to the leader. A
- * store that does not lead submits nothing and says who does.
+ * {@code POST /internal/v1/shards/{id}/commands}: commands that another store has validated and forwards to the leader.
+ * A store that is not the leader submits nothing, and responds with the leader's address.
  */
 @Singleton
 public class CommandsRoute {
@@ -59,14 +59,14 @@ public class CommandsRoute {
             bodies.read(
                     request,
                     Limits.COMMANDS_BODY_BYTES_MAX,
-                    body -> take(request, shard, body),
+                    body -> execute(request, shard, body),
                     refused -> ProblemAnswer.send(request, refused));
         } catch (ApiException refused) {
             ProblemAnswer.send(request, refused);
         }
     }
 
-    private void take(HttpServerRequest request, int shard, byte[] body) {
+    private void execute(HttpServerRequest request, int shard, byte[] body) {
         Optional<List<CommandCall>> calls = CommandWire.readCalls(body);
         if (calls.isEmpty()) {
             ProblemAnswer.send(request, new ApiException(ErrorCode.INVALID_ARGUMENT, CommandProtocol.UNKNOWN_COMMAND));

@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * Cuts what comes in pieces into lines and counts them; holds one unfinished line of at most {@code lineBytesMax}
- * bytes. One thread.
+ * Splits a stream of chunks into numbered lines. Buffers one incomplete line of at most {@code lineBytesMax} bytes. Not
+ * thread-safe.
  */
 final class Lines {
     private final int lineBytesMax;
@@ -20,7 +20,8 @@ final class Lines {
     }
 
     /**
-     * Gives every line that is whole now, without its end. False when a line is too long; nothing more may come then.
+     * Passes each complete line to the consumer, without its line break. Returns false if a line is too long; the
+     * caller must then pass no further chunk.
      */
     boolean take(Buffer piece, Consumer<byte[]> line) {
         byte[] bytes = piece.getBytes();
@@ -37,7 +38,7 @@ final class Lines {
         return hold(bytes, from, bytes.length - from);
     }
 
-    /** The last line need not have an end. */
+    /** Ends the current line. Call at the end of the stream too, since the last line may lack a line break. */
     void end(Consumer<byte[]> line) {
         int length = size > 0 && rest[size - 1] == '\r' ? size - 1 : size;
         size = 0;
@@ -47,12 +48,12 @@ final class Lines {
         number++;
     }
 
-    /** The number of the line that is being given or held, from 1; those that are empty count. */
+    /** The number of the current line, from 1. Empty lines count. */
     long number() {
         return number;
     }
 
-    /** What there is of the line that is too long; it is forgotten. */
+    /** Returns and discards the buffered start of a line that is too long. */
     byte[] cutOff() {
         byte[] beginning = Arrays.copyOf(rest, size);
         size = 0;

@@ -16,21 +16,21 @@ import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.LockHolder;
 
-/** Requests for locks and their answers as JSON. Pure. */
+/** Parses requests for locks, and writes their responses as JSON. Pure. */
 final class LockJson {
     private static final Set<String> ACQUIRE = Set.of("owner", "ttl", "wait");
     private static final Set<String> RELEASE = Set.of("owner");
     private static final long TTL_MS_DEFAULT = 30_000;
 
-    /** @param waitMs how long to try */
-    record Wanted(KvCommand.Lock lock, long waitMs) {}
+    /** @param waitMs how long to wait while another owner holds the lock */
+    record Acquisition(KvCommand.Lock lock, long waitMs) {}
 
     private LockJson() {}
 
-    static Wanted acquire(String name, byte[] body) {
+    static Acquisition acquire(String name, byte[] body) {
         JsonFields fields = JsonFields.parse(body, "the request", ACQUIRE);
         long ttlMs = fields.durationMs("ttl", Limits.TTL_MS_MIN, Limits.LOCK_TTL_MS_MAX, TTL_MS_DEFAULT);
-        return new Wanted(
+        return new Acquisition(
                 new KvCommand.Lock(name, fields.text("owner"), ttlMs),
                 fields.durationMs("wait", 0, Limits.WAIT_MS_MAX, 0));
     }

@@ -35,21 +35,20 @@ import dev.ashlar.store.watch.Listener;
  * {@code GET}, {@code POST} and {@code DELETE /v1/locks/{name}}.
  *
  * <ol>
- *   <li>Acquiring is safe to repeat: who holds the lock already prolongs it, with the same token.
- *   <li>Who waits tries again when the lock is released or its time must have run out, until it is acquired or the wait
- *       is over. Waiting is at the store that was asked, so it outlives changes of leaders. The first to come is not
- *       always the first served.
- *   <li>A renewal or release with this lock's {@code Ashlar-Fencing} applies only to the hold with that token. The fence of
- *       another lock is ignored, because a holder may send it with all its requests.
- *   <li>Who holds it is read from the leader's state and writes nothing.
- *   <li>A client that goes away while it waits asks no more. What was acquired for it just then is left to its ttl: the
- *       same owner may have come back, and hold the lock by now under the same token.
+ *   <li>Acquiring is idempotent: the current owner renews the lock, and keeps its fencing token.
+ *   <li>A waiting request retries whenever the lock is released or expires, until its wait ends. It waits at the store
+ *       that the client called, so it survives a change of leaders. Waiting requests are not served in order.
+ *   <li>A renewal or release with this lock's {@code Ashlar-Fencing} applies only to the hold with that token. The
+ *       fence of another lock is ignored, because a holder may send it with all its requests.
+ *   <li>A GET reads the holder from the leader's state, and writes nothing.
+ *   <li>Retries end when the client disconnects. A lock that was acquired at that moment is left to expire, since the
+ *       same owner may have reconnected and hold it under the same token.
  * </ol>
  */
 @Singleton
 public class LockRoute {
     private static final CallPath PATH = CallPath.of(HttpCall.GET_LOCK);
-    private static final String NOBODY = "nobody holds the lock";
+    private static final String NOT_HELD = "nobody holds the lock";
     private static final int BODY_BYTES_MAX = 4_096;
     private static final long RETRY_MS = 300;
     private static final long AFTER_EXPIRY_MS = 20;
@@ -96,9 +95,9 @@ public class LockRoute {
         QueryString query = QueryString.parse(request.query(), release ? Set.of("owner") : Set.of());
         int shard = ShardHash.shardOf(name, calls.shards(map));
         if (read) {
-            LeaderReads.Question holder = replica ->
+            LeaderReads.Query holder = replica ->
                     replica.kv().lockHolder(name, replica.nowMs()).map(held -> LockJson.holder(name, held, shard));
-            reads.read(request, name, shard, holder, NOBODY);
+            reads.read(request, name, shard, holder, NOT_HELD);
             return;
         }
         Optional<FencingToken> fence =
@@ -112,8 +111,8 @@ public class LockRoute {
                 BODY_BYTES_MAX,
                 body -> calls.guarded(request, () -> {
                     if (acquire) {
-                        LockJson.Wanted wanted = LockJson.acquire(name, body);
-                        new Acquiring(request, shard, wanted, fence).attempt();
+                        LockJson.Acquisition acquisition = LockJson.acquire(name, body);
+                        new Acquiring(request, shard, acquisition, fence).attempt();
                     } else {
                         release(request, shard, LockJson.release(name, body), fence);
                     }
@@ -126,7 +125,7 @@ public class LockRoute {
             switch (outcome) {
                 case Outcome.Applied(KvResult.Deleted deleted) -> calls.empty(request, 204, shard, deleted.revision());
                 case Outcome.Applied(KvResult.NotFound notFound) ->
-                    calls.fail(request, shard, new ApiException(ErrorCode.NOT_FOUND, NOBODY));
+                    calls.fail(request, shard, new ApiException(ErrorCode.NOT_FOUND, NOT_HELD));
                 case Outcome.Applied(KvResult.LockRefused refused) -> locked(request, shard, refused);
                 case Outcome.Applied(KvResult.Rejected(ErrorCode code, String detail)) ->
                     calls.fail(request, shard, new ApiException(code, detail));
@@ -148,7 +147,7 @@ public class LockRoute {
                 LockJson.holder(new LockHolder(refused.owner(), refused.token(), refused.leftMs())));
     }
 
-    /** One request for a lock. On its event loop. */
+    /** A request to acquire a lock, with its retries. Confined to its event loop. */
     private final class Acquiring {
         private final HttpServerRequest request;
         private final int shard;
@@ -162,16 +161,17 @@ public class LockRoute {
         private Optional<ApiException> unknown = Optional.empty();
 
         private long timer = -1;
-        private boolean asking;
+        private boolean inFlight;
         private boolean again;
         private boolean over;
 
-        Acquiring(HttpServerRequest request, int shard, LockJson.Wanted wanted, Optional<FencingToken> fence) {
+        Acquiring(
+                HttpServerRequest request, int shard, LockJson.Acquisition acquisition, Optional<FencingToken> fence) {
             this.request = request;
             this.shard = shard;
-            this.lock = wanted.lock();
+            this.lock = acquisition.lock();
             this.fence = fence;
-            this.endNanos = System.nanoTime() + wanted.waitMs() * 1_000_000;
+            this.endNanos = System.nanoTime() + acquisition.waitMs() * 1_000_000;
             request.response().closeHandler(gone -> over());
         }
 
@@ -179,25 +179,25 @@ public class LockRoute {
             if (over) {
                 return;
             }
-            if (asking) {
+            if (inFlight) {
                 again = true;
                 return;
             }
-            // The token may have gone while it waited.
+            // The token may have been revoked during the wait.
             Optional<ApiException> refused = access.refusalNow(request, request.path());
             if (refused.isPresent()) {
                 finish(() -> calls.fail(request, refused.get()));
                 return;
             }
-            asking = true;
+            inFlight = true;
             again = false;
             commands.submit(shard, new CommandCall(lock, Optional.empty(), fence), () -> over, outcome -> {
-                asking = false;
-                took(outcome);
+                inFlight = false;
+                onOutcome(outcome);
             });
         }
 
-        private void took(Outcome outcome) {
+        private void onOutcome(Outcome outcome) {
             switch (outcome) {
                 case Outcome.Applied(KvResult.LockHeld held) -> held(held);
                 case Outcome.Applied(KvResult.LockRefused refused) -> {
@@ -205,7 +205,7 @@ public class LockRoute {
                     if (leftMs() <= 0) {
                         finish(() -> locked(request, shard, refused));
                     } else {
-                        later(refused.leftMs() + AFTER_EXPIRY_MS);
+                        retryAfter(refused.leftMs() + AFTER_EXPIRY_MS);
                     }
                 }
                 case Outcome.Applied(KvResult.Rejected(ErrorCode code, String detail)) ->
@@ -217,11 +217,11 @@ public class LockRoute {
                     if (problem.code() == ErrorCode.TIMEOUT) {
                         unknown = Optional.of(problem);
                     }
-                    // Repeating is safe: it is the same owner.
+                    // A retry is safe, since it has the same owner.
                     if (leftMs() <= 0) {
                         finish(() -> calls.fail(request, shard, unknown.orElse(problem)));
                     } else {
-                        later(RETRY_MS);
+                        retryAfter(RETRY_MS);
                     }
                 }
             }
@@ -231,18 +231,18 @@ public class LockRoute {
             finish(() -> calls.json(request, 200, shard, held.token(), LockJson.held(lock, held, shard)));
         }
 
-        private void later(long afterMs) {
+        private void retryAfter(long afterMs) {
             if (over) {
                 return;
             }
             if (listener.isEmpty()) {
-                // When it is ready it tries once more, since the lock may have become free meanwhile.
+                // Try again once the listener is ready, since the lock may have been released in between.
                 calls.guarded(
                         request,
                         () -> listener =
                                 Optional.of(feed.listen(lock.name(), true, context, this::attempt, this::attempt)));
                 if (listener.isEmpty()) {
-                    // Too many wait: that was the answer, and nothing may be acquired after it.
+                    // The listener was refused and the client has that error, so the lock must not be acquired later.
                     over();
                     return;
                 }
@@ -258,10 +258,10 @@ public class LockRoute {
             return (endNanos - System.nanoTime()) / 1_000_000;
         }
 
-        private void finish(Runnable answer) {
+        private void finish(Runnable respond) {
             if (!over) {
                 over();
-                answer.run();
+                respond.run();
             }
         }
 

@@ -44,7 +44,7 @@ public class LocksRoute {
             if (request.path().equals(PATH.template())) {
                 calls.guarded(request, () -> handle(request));
             } else {
-                // Behind a slash stands the name of a lock, here an empty one.
+                // "/v1/locks/" is a lock with an empty name, which LockRoute refuses.
                 routing.next();
             }
         });
@@ -54,10 +54,10 @@ public class LocksRoute {
         RouteSupport.checkMethod(request, PATH, PATH.template());
         QueryString query = QueryString.parse(request.query(), Set.of("prefix", "limit"));
         int max = query.number("limit", 1, Limits.LOCKS_LISTED_MAX, Limits.LOCKS_LISTED_MAX);
-        KvCommand.FindLocks question = new KvCommand.FindLocks(query.text("prefix"), max);
+        KvCommand.FindLocks find = new KvCommand.FindLocks(query.text("prefix"), max);
         commands.submitToAll(
                 calls.shards(map),
-                CommandCall.of(question),
+                CommandCall.of(find),
                 outcomes -> calls.guarded(request, () -> {
                     List<HeldLock> locks = new ArrayList<>();
                     boolean more = false;

@@ -6,12 +6,12 @@ import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.forward.Result;
 import dev.ashlar.store.kv.command.KvResult;
 
-/** What became of a command. */
+/** The outcome of a submitted command. */
 public sealed interface Outcome {
-    /** It was applied; what it did may be nothing, which is a result too. */
+    /** The command was applied. Its result may say that it changed nothing. */
     record Applied(KvResult result) implements Outcome {}
 
-    /** It was not applied, or (with {@code timeout}) nobody knows whether it was. */
+    /** The command was not applied, or, with the code {@code timeout}, its outcome is unknown. */
     record Failed(ApiException problem) implements Outcome {}
 
     static Outcome of(Result<KvResult> result) {

@@ -26,13 +26,12 @@ import dev.ashlar.store.http.KeyScopes;
  * {@code DELETE /v1/kv?prefix=}.
  *
  * <ol>
- *   <li>All shards at once, each by itself: within a shard, what one log entry deletes goes atomically.
- *   <li>An entry looks at a bounded number of keys, so that a million keys do not stop a shard. What is left is deleted
- *       by further entries, one after the other, and spares what was written since the first: as if it had all gone
- *       then.
+ *   <li>All shards delete concurrently and independently. Only the deletions of one log entry are atomic.
+ *   <li>An entry examines a limited number of keys, so that a large range does not stall its shard. Further entries
+ *       delete the rest, and spare keys that were written after the first entry.
  * </ol>
  *
- * <p>What becomes of the parts is in {@link RangeParts}.
+ * <p>{@link RangeParts} submits the entries and combines their outcomes.
  */
 @Singleton
 public class RangeDeletion {
@@ -58,7 +57,7 @@ public class RangeDeletion {
     private void handle(HttpServerRequest request, KeyScope scope) {
         QueryString query = QueryString.parse(request.query(), KNOWN);
         String prefix = query.text("prefix");
-        // Not a flag: all= with an empty variable behind it must not delete everything.
+        // Not parsed as a flag: "all=" from an empty shell variable must not delete every key.
         String all = query.get("all").orElse("false");
         if (!all.equals(prefix.isEmpty() ? "true" : "false")) {
             throw new ApiException(
@@ -76,7 +75,7 @@ public class RangeDeletion {
                 .delete(prefix, scope.shards(), RouteSupport.idempotencyKey(request));
     }
 
-    private final class Reply implements RangeParts.Answer {
+    private final class Reply implements RangeParts.Listener {
         private final HttpServerRequest request;
         private final String keyspace;
         private final KeySpan range;
@@ -93,9 +92,9 @@ public class RangeDeletion {
         public void deleted(long keys, boolean atomic) {
             audit.rangeDeleted(actor, keyspace, range, keys);
             calls.json(request, 200, JsonText.object(json -> {
-json.writeNumberField("deleted", keys);
-json.writeBooleanField("atomic", atomic);
-}));
+                json.writeNumberField("deleted", keys);
+                json.writeBooleanField("atomic", atomic);
+            }));
         }
 
         @Override

@@ -12,40 +12,40 @@ import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 
 /**
- * One deletion of a range: its parts in every shard, and their outcomes as one answer.
+ * Deletes a range in parts, one command each, and combines the outcomes of all shards into one response.
  *
  * <ol>
- *   <li>A shard gets one part after the other, each beginning where the one before ended.
- *   <li>With an idempotency key every part has one of its own, which follows from the client's and from where the part
- *       begins. So a repeated request hears the first answer of each part, and deletes what the first try did not get
- *       to. What was written since is spared in the shards that the first try got to (S4).
- *   <li>When a shard fails the others go on. Its problem is the answer only when nothing was changed anywhere, since
- *       that is what such problems say. Otherwise the outcome is unknown, {@code timeout}, and the request may be
- *       repeated; but not when a shard refuses it for good, since its idempotency key was used for another request.
+ *   <li>A shard gets its parts in sequence, and each part begins where the previous one ended.
+ *   <li>If the request has an idempotency key, each part gets a key derived from it and from the part's start. So a
+ *       repeated request gets the original result of each finished part, and deletes the rest. In the shards that the
+ *       first attempt reached, keys written since then are spared (S4).
+ *   <li>If a shard fails, the others continue. The shard's error is the response only if no shard changed anything,
+ *       because such errors promise that. Otherwise the error is {@code timeout}, and the request may be repeated. The
+ *       exception is an idempotency key that was used for another request, which no retry can fix.
  * </ol>
  *
- * <p>On one event loop.
+ * <p>Confined to one event loop.
  */
 final class RangeParts {
-    /** Has a command applied: {@link Commands#submit}. */
+    /** Submits a command to one shard. See {@link Commands#submit}. */
     @FunctionalInterface
     interface Submit {
         void to(int shard, CommandCall call, Consumer<Outcome> done);
     }
 
-    /** Takes the answer; one call. */
-    interface Answer {
-        /** @param atomic whether each shard did it in one part */
+    /** Receives the combined outcome. Exactly one method is called. */
+    interface Listener {
+        /** @param atomic whether each shard needed only one part */
         void deleted(long keys, boolean atomic);
 
         void failed(int shard, ApiException problem);
     }
 
     private static final int UNKNOWN = 1;
-    private static final int REFUSED_FOR_GOOD = 2;
+    private static final int NOT_RETRYABLE = 2;
 
     private final Submit submit;
-    private final Answer answer;
+    private final Listener listener;
     private int running;
     private long deleted;
     private boolean atomic = true;
@@ -53,12 +53,12 @@ final class RangeParts {
     private Optional<ApiException> problem = Optional.empty();
     private int problemShard;
 
-    RangeParts(Submit submit, Answer answer) {
+    RangeParts(Submit submit, Listener listener) {
         this.submit = submit;
-        this.answer = answer;
+        this.listener = listener;
     }
 
-    /** Begins in all shards at once; to be called once. */
+    /** Starts the deletion in all shards concurrently. Must be called only once. */
     void delete(String prefix, int shards, Optional<String> idempotencyKey) {
         CommandCall first = new CommandCall(new KvCommand.DeleteRange(prefix, "", 0), idempotencyKey, Optional.empty());
         running = shards;
@@ -68,10 +68,10 @@ final class RangeParts {
     }
 
     private void run(int shard, CommandCall part) {
-        submit.to(shard, part, outcome -> took(shard, part, outcome));
+        submit.to(shard, part, outcome -> onOutcome(shard, part, outcome));
     }
 
-    private void took(int shard, CommandCall part, Outcome outcome) {
+    private void onOutcome(int shard, CommandCall part, Outcome outcome) {
         switch (outcome) {
             case Outcome.Applied(KvResult.RangeDeleted(long count, long boundary, String lastKey)) -> {
                 deleted += count;
@@ -98,7 +98,10 @@ final class RangeParts {
                 Optional.empty());
     }
 
-    /** A hash, since a key has a bound. The boundary is in it: a range that is deleted anew has parts of its own. */
+    /**
+     * The idempotency key of the next part, hashed to fit the length limit. It includes the boundary revision, so that
+     * a later deletion of the same range gets other keys.
+     */
     private static String keyOfNext(String key, long boundary, String lastKey) {
         String text = key + '\n' + boundary + '\n' + lastKey;
         return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();
@@ -113,10 +116,10 @@ final class RangeParts {
         over();
     }
 
-    /** Of several problems the one that says what to do next. */
+    /** Ranks the shards' errors. The highest one is reported, since it decides whether the client may retry. */
     private static int weight(ApiException failure) {
         return switch (failure.code()) {
-            case INVALID_ARGUMENT -> REFUSED_FOR_GOOD;
+            case INVALID_ARGUMENT -> NOT_RETRYABLE;
             case TIMEOUT, INTERNAL -> UNKNOWN;
             default -> 0;
         };
@@ -127,21 +130,21 @@ final class RangeParts {
             return;
         }
         if (problem.isEmpty()) {
-            answer.deleted(deleted, atomic);
+            listener.deleted(deleted, atomic);
         } else if (deleted == 0 && !unknown) {
-            answer.failed(problemShard, problem.get());
+            listener.failed(problemShard, problem.get());
         } else {
-            answer.failed(problemShard, inPart(problem.get()));
+            listener.failed(problemShard, inPart(problem.get()));
         }
     }
 
     private ApiException inPart(ApiException cause) {
-        boolean again = weight(cause) != REFUSED_FOR_GOOD;
+        boolean again = weight(cause) != NOT_RETRYABLE;
         return new ApiException(
                 again ? ErrorCode.TIMEOUT : cause.code(),
                 "the range may be deleted in part: " + deleted + " of its keys are gone for certain. "
                         + (again ? "The same request again deletes the rest. " : "") + "Shard " + problemShard
-                        // Of the shard that is true, of the range it is not.
+                        // "Nothing was changed" holds for that shard, but not for the whole range.
                         + " said: " + cause.getMessage().replace(". Nothing was changed", ""),
                 cause.retryAfterMs());
     }

@@ -78,9 +78,9 @@ public class RestoreStepsRoute {
                     actor,
                     (isClosed ? "close" : "open") + " the keys of /v1/kv to clients");
             calls.json(request, 200, JsonText.object(json -> {
-json.writeBooleanField("closed", isClosed);
-json.writeNumberField("revision", revision);
-}));
+                json.writeBooleanField("closed", isClosed);
+                json.writeNumberField("revision", revision);
+            }));
         };
         // Shard 0 has the keyspaces and may refuse, so it goes first: no other shard has changed then.
         submit(request, 1, closing, shards == 1 ? respond : _ -> submit(request, shards, closing, respond));

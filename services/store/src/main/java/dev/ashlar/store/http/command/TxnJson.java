@@ -20,7 +20,10 @@ import dev.ashlar.store.kv.command.TxnResult;
 import dev.ashlar.store.kv.row.ContentTypes;
 import dev.ashlar.store.kv.row.Item;
 
-/** A transaction as JSON, and its answer. Values are base64 in {@code value}, or text in {@code text}. Pure. */
+/**
+ * Parses a transaction, and writes its response as JSON. A value is base64 in {@code value}, or text in {@code text}.
+ * Pure.
+ */
 final class TxnJson {
     private static final Set<String> TXN = Set.of("if", "then", "else");
     private static final Set<String> COMPARE = Set.of("key", "revision", "absent", "exists", "value", "text");
@@ -92,7 +95,7 @@ final class TxnJson {
         return key;
     }
 
-    static String answer(KvCommand.Txn txn, KvResult.TxnDone done) {
+    static String response(KvCommand.Txn txn, KvResult.TxnDone done) {
         List<TxnOp> steps = done.succeeded() ? txn.then() : txn.otherwise();
         return JsonText.object(json -> {
             json.writeBooleanField("succeeded", done.succeeded());

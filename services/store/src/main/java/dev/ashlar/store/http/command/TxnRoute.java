@@ -31,10 +31,10 @@ import dev.ashlar.store.kv.command.TxnOp;
  * {@code POST /v1/txn}.
  *
  * <ol>
- *   <li>Read it strictly; keys of more than one shard: 409 {@code cross_shard}.
- *   <li>The leader of its shard puts it into the log, or answers it from its state when it only reads: linearizable
- *       whoever is asked (S2).
- *   <li>Whether the compares held is in the answer; it is 200 either way.
+ *   <li>The body is parsed strictly. Keys of more than one shard get 409 {@code cross_shard}.
+ *   <li>The shard's leader appends the transaction to the log, or serves a read-only transaction from its state. Both
+ *       are linearizable, whichever store the client calls (S2).
+ *   <li>The status is 200 whether or not the comparisons held; the body says which branch ran.
  * </ol>
  */
 @Singleton
@@ -86,7 +86,7 @@ public class TxnRoute {
             switch (outcome) {
                 case Outcome.Failed(ApiException problem) -> calls.fail(request, shard, problem);
                 case Outcome.Applied(KvResult.TxnDone done) ->
-                    calls.json(request, 200, shard, done.revision(), TxnJson.answer(txn, done));
+                    calls.json(request, 200, shard, done.revision(), TxnJson.response(txn, done));
                 case Outcome.Applied(KvResult.Rejected(ErrorCode code, String detail)) ->
                     calls.fail(request, shard, new ApiException(code, detail));
                 case Outcome.Applied(KvResult other) ->
@@ -95,7 +95,10 @@ public class TxnRoute {
         });
     }
 
-    /** The gate let any token in: what the transaction reads and writes stands in its body. */
+    /**
+     * Checks the token for each key. The access filter accepts any token for a transaction, since the keys are in the
+     * body.
+     */
     private void permitted(HttpServerRequest request, KvCommand.Txn txn, KeyScope scope) {
         for (TxnCompare compare : txn.compares()) {
             access.require(request, scope.need(new Permission.Read(compare.key())));

@@ -26,8 +26,8 @@ import dev.ashlar.store.kv.history.HistoryEvent;
 import dev.ashlar.store.kv.row.Keys;
 
 /**
- * {@code GET /v1/history}: the latest changes of a key, or of the keys of a shard that begin with a prefix, as far as watches
- * could still read them.
+ * {@code GET /v1/history}: the latest changes of a key, or of a shard's keys with a prefix. It covers the history that
+ * is retained for watches.
  */
 @Singleton
 public class KeyHistoryRoute {
@@ -38,7 +38,9 @@ public class KeyHistoryRoute {
     private final LeaderReads reads;
     private final ScanThreads threads;
 
-    /** Whether one is read: each passes over all events of its shard, on threads that lists need, too. */
+    /**
+     * Allows one history read at a time, since each scans all events of its shard on the threads that lists also use.
+     */
     private final AtomicBoolean reading = new AtomicBoolean();
 
     @Inject

@@ -9,21 +9,21 @@ import java.util.List;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * The text of a page, which becomes bytes piece by piece while it is sent. Values stay as they are until their piece is
- * due: so a page of mebibytes is never in memory twice, and the thread that sends it, which serves everybody else too,
- * has little to do at a time. One thread at a time.
+ * The body of a page, which is encoded piece by piece while it is sent. A large value becomes base64 only when its
+ * piece is due. So a large page is never in memory twice, and the event loop does little work at a time. Not
+ * thread-safe.
  */
 final class PageText {
     static final int PIECE_BYTES = 64 << 10;
 
-    /** Shorter values are written out at once: a part of their own would cost more. */
+    /** Shorter values are encoded at once, which is cheaper than a separate part. */
     private static final int OWN_PART_BYTES_MIN = 1 << 10;
 
     /** Length at which the text becomes a part. A native executable maps new pages for each array above 128 KiB. */
     private static final int TEXT_CHARS_MAX = 16 << 10;
 
-    /** Bytes as they go out, or a value that goes out as base64. */
-    @SuppressWarnings("ArrayRecordComponent") // Short-lived, nobody compares them.
+    /** Bytes that are sent unchanged, or a value that is sent as base64. */
+    @SuppressWarnings("ArrayRecordComponent") // Parts are never compared.
     private record Part(byte[] bytes, boolean base64) {
         int length() {
             return base64 ? (bytes.length + 2) / 3 * 4 : bytes.length;
@@ -35,7 +35,7 @@ final class PageText {
     private int part;
     private int at;
 
-    /** Bytes that are a page already. */
+    /** A page that is already encoded. */
     static PageText of(byte[] bytes) {
         PageText page = new PageText();
         page.parts.add(new Part(bytes, false));
@@ -64,7 +64,7 @@ final class PageText {
         }
     }
 
-    /** Nothing is written any more. */
+    /** Completes the page. Nothing may be appended afterwards. */
     PageText end() {
         endOfText();
         return this;
@@ -77,7 +77,7 @@ final class PageText {
         }
     }
 
-    /** Of all of it, in bytes. */
+    /** The length of the encoded page, in bytes. */
     long length() {
         return parts.stream().mapToLong(Part::length).sum();
     }
@@ -86,13 +86,13 @@ final class PageText {
         return part < parts.size();
     }
 
-    /** The next piece: {@link #PIECE_BYTES} or a little less, but for the last. */
+    /** The next piece to send. Every piece but the last has about {@link #PIECE_BYTES}, and never more. */
     Buffer next() {
         Buffer piece = Buffer.buffer(PIECE_BYTES);
         while (hasNext()) {
             Part now = parts.get(part);
             int room = PIECE_BYTES - piece.length();
-            // Three bytes become four characters, and only the end of a value may have other than whole threes.
+            // Base64 encodes groups of three bytes, so a value may be split only at a multiple of three.
             int step = now.base64() ? room / 4 * 3 : room;
             if (step == 0) {
                 break;

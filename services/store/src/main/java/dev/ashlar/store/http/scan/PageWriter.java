@@ -7,16 +7,16 @@ import io.vertx.core.http.HttpServerRequest;
 import dev.ashlar.store.api.Connections;
 
 /**
- * Writes pages to a client that takes them at its own pace.
+ * Writes pages to a client with backpressure.
  *
  * <ol>
- *   <li>A page goes in pieces: so a client that is slow is told from one that takes nothing. Between two pieces the
- *       event loop serves others.
- *   <li>When the last piece has left, whoever wrote the page hears of it, once, and may read the next.
- *   <li>A client that takes no piece in time loses its connection, and with it what waits to be sent.
+ *   <li>A page is written in pieces, which distinguishes a slow client from a stalled one, and lets the event loop
+ *       serve other connections in between.
+ *   <li>After the last piece is written, a callback lets the caller read the next page.
+ *   <li>If the client accepts no piece within the timeout, its connection is closed and the unsent bytes are dropped.
  * </ol>
  *
- * <p>On the event loop of the request.
+ * <p>Runs on the event loop of the request.
  */
 final class PageWriter {
     private final Vertx vertx;
@@ -24,7 +24,7 @@ final class PageWriter {
     private final long stalledMs;
     private final Context context;
 
-    /** @param stalledMs how long a client may take nothing, in milliseconds */
+    /** @param stalledMs how long the client may read nothing, in milliseconds */
     PageWriter(Vertx vertx, HttpServerRequest request, long stalledMs) {
         this.vertx = vertx;
         this.request = request;
@@ -33,8 +33,8 @@ final class PageWriter {
     }
 
     /**
-     * Writes a page that is not empty; the one before has been taken. {@code taken} is not called when the client goes
-     * away.
+     * Writes a non-empty page. The previous page must be complete. {@code taken} runs after the last piece is written,
+     * but not if the client disconnects.
      */
     void write(PageText page, Runnable taken) {
         long timer = vertx.setTimer(stalledMs, late -> Connections.cut(request));

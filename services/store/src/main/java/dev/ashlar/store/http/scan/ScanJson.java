@@ -11,7 +11,7 @@ import dev.ashlar.store.kv.KeyHistory;
 import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.kv.scan.ScanPage;
 
-/** Items as clients get them. Pure. */
+/** Writes the responses of lists and histories as JSON. Pure. */
 final class ScanJson {
     private ScanJson() {}
 

@@ -11,7 +11,6 @@ import dev.ashlar.store.kv.scan.ScanPage;
 /** A page of one shard between stores, as JSON; values are base64. */
 @RegisterForReflection
 record ScanPageWire(List<ItemWire> items, boolean more) {
-    /** An item of the page. */
     @RegisterForReflection
     record ItemWire(
             String key, String value, String contentType, long revision, long createRevision, long expiresAtMs) {}

@@ -10,14 +10,14 @@ import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.kv.scan.ScanCursor;
 import dev.ashlar.store.kv.scan.ScanRequest;
 
-/** A scan as the parameters of a URL, both ways. Pure. */
+/** Converts between a {@link ScanRequest} and the query of a URL. Pure. */
 final class ScanParameters {
     private static final Set<String> KNOWN =
             Set.of("prefix", "from", "to", "limit", "cursor", "keys_only", "reverse", "restore");
 
     private ScanParameters() {}
 
-    /** Reads them; throws {@code invalid_argument}, naming the parameter. */
+    /** Parses a query. Throws {@code invalid_argument} with the name of an invalid parameter. */
     static ScanRequest parse(String rawQuery) {
         QueryString query = QueryString.parse(rawQuery, KNOWN);
         boolean reverse = query.flag("reverse");
@@ -33,7 +33,7 @@ final class ScanParameters {
                 query.flag("restore"));
     }
 
-    /** Writes them, for another store. */
+    /** Formats the query of a scan that is forwarded to another store. */
     static String format(ScanRequest request) {
         StringBuilder out = new StringBuilder("limit=").append(request.limit());
         add(out, "prefix", request.prefix());

@@ -51,22 +51,22 @@ import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * {@code GET /v1/kv}, also in a keyspace. Other stores ask {@code GET /internal/v1/shards/{id}/scan} and
- * {@code GET /internal/v1/keyspaces/{number}/scan}.
+ * {@code GET /v1/kv}, also in a keyspace. Other stores call {@code GET /internal/v1/shards/{id}/scan} and {@code GET
+ * /internal/v1/keyspaces/{number}/scan}.
  *
  * <ol>
- *   <li>Merge a page from the leaders of all shards ({@link ShardsMerge}); each is linearizable for its shard. What did
- *       not fit is asked for again by the next page.
- *   <li>{@code application/x-ndjson}: page after page until the end, the next one only when the client has taken the
+ *   <li>A page is merged from all shards ({@link ShardsMerge}), and is linearizable for each shard. Items that do not
+ *       fit are read again for the next page.
+ *   <li>{@code application/x-ndjson} streams all pages. The next page is read only when the client has received the
  *       last.
  * </ol>
  *
- * <p>Each page reserves the memory of a full page before it is read, and keeps its real size until the client has received it.
- * Pages are read, and become text, on threads of their own; event loops pass them on in small pieces.
+ * <p>Each page reserves the memory of a full page before it is read, and holds its real size until the client has
+ * received it. {@link ScanThreads} read and encode the pages, and event loops send them in small pieces.
  */
 @Singleton
 public class ScanRoute {
-    /** A page exists as items and as text. */
+    /** Copies of a page in memory: its items and its JSON text. */
     private static final int PAGE_COPIES = 2;
 
     private static final long RETRY_MS = 200;
@@ -132,12 +132,12 @@ public class ScanRoute {
                     .end();
             return;
         }
-        Round round = new Round(request, scope, vertx.getOrCreateContext());
+        Listing listing = new Listing(request, scope, vertx.getOrCreateContext());
         if (lines) {
             request.response().setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, Headers.NDJSON);
-            round.stream(inPages(scan));
+            listing.stream(inPages(scan));
         } else {
-            round.page(scan);
+            listing.page(scan);
         }
     }
 
@@ -150,7 +150,7 @@ public class ScanRoute {
                 PAGE_COPIES * Math.min(pageBytesMax, scan.limit() * itemBytes));
     }
 
-    /** A stream goes on to the end of the range: {@code limit} is for pages, which have a cursor. */
+    /** Replaces the client's {@code limit} with the page size of a stream, which always covers the whole range. */
     private static ScanRequest inPages(ScanRequest scan) {
         return new ScanRequest(
                 scan.prefix(),
@@ -238,7 +238,7 @@ public class ScanRoute {
         throw new ApiException(ErrorCode.INVALID_ARGUMENT, "there is no shard '" + text + "'");
     }
 
-    /** For stores of earlier versions. */
+    /** Encodes a page for a store of an earlier release, which does not request the binary format. */
     private byte[] json(ScanPage page) {
         try {
             return json.writeValueAsBytes(ScanPageWire.of(page));
@@ -255,8 +255,8 @@ public class ScanRoute {
                 : new ApiException(ErrorCode.INTERNAL, "the scan failed: " + cause.getMessage());
     }
 
-    /** One scan of a client. On the event loop of its connection. */
-    private final class Round {
+    /** One list request of a client. Confined to the event loop of its connection. */
+    private final class Listing {
         private final HttpServerRequest request;
         private final HttpServerResponse response;
         private final KeyScope scope;
@@ -267,7 +267,7 @@ public class ScanRoute {
 
         private boolean over;
 
-        Round(HttpServerRequest request, KeyScope scope, Context context) {
+        Listing(HttpServerRequest request, KeyScope scope, Context context) {
             this.scope = scope;
             this.request = request;
             this.response = request.response();
@@ -314,14 +314,17 @@ public class ScanRoute {
             over();
         }
 
-        /** The token is gone while its stream lasts: a last line says so, and the body ends without its last chunk. */
+        /**
+         * Ends a stream whose token was revoked: sends an error line, and closes the connection before the last chunk.
+         */
         private void refuse(ApiException refused) {
-            response.write(JsonText.object(json -> JsonText.error(json, refused.code(), String.valueOf(refused.getMessage()))))
+            response.write(JsonText.object(
+                            json -> JsonText.error(json, refused.code(), String.valueOf(refused.getMessage()))))
                     .onComplete(written -> request.connection().close());
             over();
         }
 
-        /** Reads a page, and makes its text on the threads of the scans. */
+        /** Reserves memory, reads a merged page, and encodes it on the scan threads. */
         private void merged(
                 ScanRequest scan,
                 long leaderWaitMs,
@@ -334,7 +337,7 @@ public class ScanRoute {
             reservePage(request, scan, Limits.SCAN_PAGE_BYTES_MAX)
                     .onSuccess(memory -> read(scan, leaderWaitMs, text, then, memory))
                     .onFailure(late -> {
-                        // A stream that has begun waits on: its client could not tell a refusal from a fault.
+                        // A started stream keeps waiting, since its client could not tell a refusal from a fault.
                         if (response.headWritten()) {
                             merged(scan, leaderWaitMs, text, then);
                         } else if (!over) {
@@ -385,7 +388,7 @@ public class ScanRoute {
 
         private void fail(Throwable failed) {
             if (response.headWritten()) {
-                // The client sees a body that ends without its last chunk: the only way to say so now.
+                // The status is already sent, so only a body without its last chunk can signal the failure.
                 request.connection().close();
             } else {
                 response.setChunked(false);

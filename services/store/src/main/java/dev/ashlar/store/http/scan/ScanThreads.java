@@ -19,8 +19,8 @@ import dev.ashlar.store.kv.scan.ScanRequest;
 import dev.ashlar.store.replica.Replica;
 
 /**
- * Reads pages of local replicas, and turns pages into bytes and back, on a few platform threads with a bounded queue
- * (native calls would pin virtual ones).
+ * Thread pool with a bounded queue that reads pages of local replicas, and encodes and decodes pages. It uses platform
+ * threads, since RocksDB's native calls would pin virtual threads.
  */
 @Singleton
 public class ScanThreads {
@@ -74,7 +74,8 @@ public class ScanThreads {
     }
 
     /**
-     * Runs what takes too long for an event loop; fails with what it throws, or when too much waits. From any thread.
+     * Runs work that is too slow for an event loop. Fails with the work's exception, or with {@code too_many_requests}
+     * if the queue is full. May be called from any thread.
      */
     <T> CompletableFuture<T> run(Supplier<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();

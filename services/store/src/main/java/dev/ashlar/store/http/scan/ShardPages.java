@@ -37,12 +37,12 @@ import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * A linearizable page of any shard: from the local replica when it votes, else from the leader. Whoever reads it keeps
- * to the share of the shard. Call on an event loop.
+ * Reads a linearizable page of any shard: from a local voter, or else from the leader. The page is limited to the
+ * shard's share of a merged page. Must be called on an event loop.
  */
 @Singleton
 public class ShardPages {
-    /** The type of a page as bytes ({@link KvFrames#page}). Earlier versions answer JSON whatever is asked for. */
+    /** Media type of a binary page ({@link KvFrames#page}). Earlier releases ignore it, and respond with JSON. */
     static final String FRAMES = "application/vnd.ashlar.page";
 
     /** Errors by which a keyspace refuses a list. */
@@ -81,17 +81,16 @@ public class ShardPages {
     }
 
     /**
-     * A page of a shard that has a leader, now or within {@code waitMsMax}: a page changes nothing, and can be asked
-     * for anywhere. Its items expire by the wall clock of this process ({@link #byWallClock}). Fails with
-     * {@link ApiException}.
+     * Reads a page, and retries for up to {@code waitMsMax} while the shard has no leader. Expiry times are converted
+     * to this process's wall clock ({@link #byWallClock}). Fails with {@link ApiException}.
      */
     CompletableFuture<ScanPage> page(int shard, KeyspaceRef keyspace, ScanRequest request, long waitMsMax) {
         CompletableFuture<ScanPage> page = new CompletableFuture<>();
-        ask(shard, keyspace, request, new LeaderWait(changes, shard, waitMsMax), vertx.getOrCreateContext(), page);
+        attempt(shard, keyspace, request, new LeaderWait(changes, shard, waitMsMax), vertx.getOrCreateContext(), page);
         return page;
     }
 
-    private void ask(
+    private void attempt(
             int shard,
             KeyspaceRef keyspace,
             ScanRequest request,
@@ -108,7 +107,7 @@ public class ShardPages {
                     boolean timedOut = (System.nanoTime() - beganNanos) / 1_000_000 >= Limits.WRITE_TIMEOUT_MS;
                     if (timedOut
                             || !isLeaderless(failed)
-                            || !wait.retry(() -> ask(shard, keyspace, request, wait, loop, page))) {
+                            || !wait.retry(() -> attempt(shard, keyspace, request, wait, loop, page))) {
                         page.completeExceptionally(failed);
                     }
                 });
@@ -127,7 +126,10 @@ public class ShardPages {
                 : remote(shard, keyspace, request);
     }
 
-    /** Asks the leader when this replica cannot answer, or an item has a ttl: only the leader knows the shard's time. */
+    /**
+     * Reads from a follower, and falls back to the leader if that fails or an item has a ttl. Only the leader knows the
+     * shard's time.
+     */
     private CompletableFuture<ScanPage> ofFollower(
             Replica replica, KeyspaceRef keyspace, ScanRequest request, Context loop) {
         return local(replica, keyspace, request)
@@ -148,7 +150,7 @@ public class ShardPages {
         return cause instanceof ApiException problem && problem.code() == ErrorCode.NO_LEADER;
     }
 
-    /** The page of a shard that this store leads; no leader otherwise. */
+    /** Reads a page of a shard that this store leads. Fails with {@code no_leader} for any other shard. */
     CompletableFuture<ScanPage> localPage(int shard, KeyspaceRef keyspace, ScanRequest request) {
         Replica replica = replicas.of(shard);
         return replica != null && replica.leads()
@@ -163,9 +165,9 @@ public class ShardPages {
     }
 
     /**
-     * The same page with items that expire by the wall clock: each shard has a time of its own, and a list merges
-     * several. When the time of the shard is not known, since its leader is of an earlier version, nothing is said of
-     * when items expire.
+     * Converts a page's expiry times from the shard's clock to the wall clock, since a list merges shards with
+     * different clocks. The expiry times are dropped if the leader is of an earlier release, which does not send its
+     * time.
      */
     static ScanPage byWallClock(ScanPage page, OptionalLong shardTimeMs) {
         if (!hasTtl(page)) {
@@ -211,26 +213,26 @@ public class ShardPages {
                         .set(HttpHeaders.ACCEPT, FRAMES),
                 null,
                 result::complete);
-        return result.thenCompose(answer -> threads.run(() -> read(shard, keyspace, answer)));
+        return result.thenCompose(response -> threads.run(() -> read(shard, keyspace, response)));
     }
 
     private ScanPage read(int shard, KeyspaceRef keyspace, Forwarded result) {
-        if (!(result instanceof Forwarded.Answered answer)) {
+        if (!(result instanceof Forwarded.Answered response)) {
             throw LeaderWait.noLeader(shard, "its leader did not respond");
         }
-        if (answer.status() == ErrorCode.TOO_MANY_REQUESTS.status()) {
+        if (response.status() == ErrorCode.TOO_MANY_REQUESTS.status()) {
             throw MemoryWait.refusal();
         }
         for (ErrorCode closed : keyspace.isKeyTable() ? List.of(ErrorCode.RESTORING) : CLOSED) {
-            if (answer.status() == closed.status()
-                    && answer.body().toString().contains("\"code\":\"" + closed.code() + "\"")) {
-                throw new ApiException(closed, answer.body().toJsonObject().getString("detail"));
+            if (response.status() == closed.status()
+                    && response.body().toString().contains("\"code\":\"" + closed.code() + "\"")) {
+                throw new ApiException(closed, response.body().toJsonObject().getString("detail"));
             }
         }
-        if (answer.status() != 200) {
+        if (response.status() != 200) {
             throw LeaderWait.noLeader(shard, "leadership is moving");
         }
-        return decode(shard, answer.headers(), answer.body().getBytes(), json);
+        return decode(shard, response.headers(), response.body().getBytes(), json);
     }
 
     /**

@@ -9,18 +9,17 @@ import dev.ashlar.store.kv.scan.ScanPage;
 import dev.ashlar.store.kv.scan.ScanRequest;
 
 /**
- * One page over all shards.
+ * Merges the pages of all shards into one page.
  *
  * <ol>
- *   <li>Ask a few shards at once, the next when one has answered; each gives its share of the bytes of a page at most,
- *       or one item.
- *   <li>Merge every answer at once into what there is, and let go what the page has no room for.
+ *   <li>A few shards are read concurrently. Each returns at most its share of the page's bytes, or one larger item.
+ *   <li>Each shard's page is merged as it arrives, and items that do not fit are dropped.
  * </ol>
  *
- * <p>So what a list holds in memory does not grow with the number of shards. On one event loop.
+ * <p>So the memory of a list does not grow with the number of shards. Confined to one event loop.
  */
 final class ShardsMerge {
-    /** Gives a page of one shard: {@link ShardPages#page}. */
+    /** Reads a page of one shard. See {@link ShardPages#page}. */
     @FunctionalInterface
     interface Pages {
         CompletableFuture<ScanPage> page(int shard, ScanRequest request);
@@ -32,8 +31,8 @@ final class ShardsMerge {
     private final Executor loop;
     private final CompletableFuture<ScanPage> whole = new CompletableFuture<>();
     private ScanPage merged = ScanPage.EMPTY;
-    private int asked;
-    private int answered;
+    private int requested;
+    private int received;
 
     private ShardsMerge(Pages pages, int shards, ScanRequest request, Executor loop) {
         this.pages = pages;
@@ -42,25 +41,25 @@ final class ShardsMerge {
         this.loop = loop;
     }
 
-    /** Begins; the page comes on the event loop, or what the first shard that failed said. */
+    /** Starts the reads. The future completes on the event loop, with the merged page or the first error of a shard. */
     static CompletableFuture<ScanPage> page(Pages pages, int shards, ScanRequest request, Executor loop) {
         ShardsMerge merge = new ShardsMerge(pages, shards, request, loop);
         for (int i = 0; i < Math.min(shards, Limits.SCAN_SHARDS_AT_ONCE_MAX); i++) {
-            merge.askNext();
+            merge.requestNext();
         }
         return merge.whole;
     }
 
-    /** What a shard may give to a page, in bytes of keys and values. */
+    /** The most that one shard contributes to a page, in bytes of keys and values. */
     static int shareBytes(int shards) {
         return Limits.SCAN_PAGE_BYTES_MAX / Math.min(shards, Limits.SCAN_SHARDS_AT_ONCE_MAX);
     }
 
-    private void askNext() {
-        var unused = pages.page(asked++, request).whenCompleteAsync(this::took, loop);
+    private void requestNext() {
+        var unused = pages.page(requested++, request).whenCompleteAsync(this::onPage, loop);
     }
 
-    private void took(ScanPage page, Throwable failed) {
+    private void onPage(ScanPage page, Throwable failed) {
         if (failed != null) {
             whole.completeExceptionally(failed);
         }
@@ -68,10 +67,10 @@ final class ShardsMerge {
             return;
         }
         merged = ScanMerge.merge(request, merged, page);
-        if (++answered == shards) {
+        if (++received == shards) {
             whole.complete(merged);
-        } else if (asked < shards) {
-            askNext();
+        } else if (requested < shards) {
+            requestNext();
         }
     }
 }

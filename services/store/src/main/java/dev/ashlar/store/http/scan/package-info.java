@@ -1,7 +1,7 @@
 /**
- * Lists of keys and of their histories, and the route by which stores ask each other for their part.
+ * Lists of keys, their histories, and the routes by which stores read each other's pages.
  *
- * <p>A list is a page of each shard, merged in the order of the keys. Reading a shard blocks, so it runs on threads of
- * this package with bounded queues, never on an event loop. Nothing here writes to a shard.
+ * <p>A list merges one page of each shard in key order. Reading a shard blocks, so it runs on this package's thread
+ * pool and never on an event loop. This package writes nothing to a shard.
  */
 package dev.ashlar.store.http.scan;

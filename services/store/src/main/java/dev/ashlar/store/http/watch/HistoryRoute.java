@@ -26,8 +26,8 @@ import dev.ashlar.store.replica.Replicas;
 import dev.ashlar.store.watch.RowSource;
 
 /**
- * {@code GET /internal/v1/shards/{id}/history?after=}: the history of a shard for a store that has no replica of it.
- * Any replica may respond: what it has applied is what every other one has or will have.
+ * {@code GET /internal/v1/shards/{id}/history?after=}: the history of a shard, for a store that has no replica of it.
+ * Any replica may respond, since all replicas apply the same entries.
  */
 @Singleton
 public class HistoryRoute {
@@ -54,7 +54,7 @@ public class HistoryRoute {
     private void handle(HttpServerRequest request, String shard) {
         QueryString query = QueryString.parse(request.query(), Set.of("after", "bytes"));
         String after = query.text("after");
-        // A store asks for the rows after the highest long to learn the current revision.
+        // Long.MAX_VALUE is valid: a store requests the rows after it to learn the current revision.
         boolean isRevision = after.matches("\\d{1,19}") && Long.parseUnsignedLong(after) >= 0;
         if (!shard.matches("\\d{1,4}") || !isRevision) {
             throw new ApiException(ErrorCode.INVALID_ARGUMENT, "no such shard or revision");
@@ -65,7 +65,7 @@ public class HistoryRoute {
             throw new ApiException(ErrorCode.NO_LEADER, "there is no replica of shard " + shard + " here", 1_000);
         }
         long revision = Long.parseLong(after);
-        // One row may exceed the size that was asked for, and the rows exist twice.
+        // One row may exceed the requested size, and the rows are in memory both decoded and encoded.
         MemoryWait.reserve(ConnectionMemory.of(request).account(), Resource.RESPONSE_BYTES, 2L * (bytes + BYTES_MAX))
                 .onSuccess(memory -> send(request, replica, revision, bytes, memory))
                 .onFailure(late -> ProblemAnswer.send(request, MemoryWait.refusal()));

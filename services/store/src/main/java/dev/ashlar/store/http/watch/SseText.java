@@ -12,8 +12,8 @@ import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.watch.Filter;
 
 /**
- * Events as text of {@code text/event-stream}. Every event has an id; a heartbeat is a comment and an id without an
- * event, which moves the position of a client that saw nothing for long. Pure.
+ * Encodes watch events as {@code text/event-stream}. Each change has its cursor as the event ID. A heartbeat is a
+ * comment and an ID without an event, which advances the cursor of an idle client. Pure.
  */
 enum SseText implements Filter.Encoding {
     WITH_VALUES(true),
@@ -59,7 +59,7 @@ enum SseText implements Filter.Encoding {
         out.append(": heartbeat\nid: ").append(cursor).append("\n\n");
     }
 
-    /** The first event: where the watch begins, and that events have the field {@code complete}, which 0.4.0 lacks. */
+    /** The first event. It has the starting cursor, and announces the field {@code complete}, which 0.4.0 lacks. */
     static String open(String cursor) {
         String data = JsonText.object(json -> {
             json.writeStringField("cursor", cursor);
@@ -68,12 +68,12 @@ enum SseText implements Filter.Encoding {
         return "retry: 1000\nid: " + cursor + "\nevent: open\ndata: " + data + "\n";
     }
 
-    /** The last event when the history has been forgotten, or the client is too slow. */
+    /** The last event of a watch whose history was compacted, or whose client is too slow. */
     static String resync(ErrorCode code, String detail) {
         return last("resync", code, detail);
     }
 
-    /** The last event when the token of the client does not permit the watch any more, or its keyspace does not. */
+    /** The last event of a watch that its token or its keyspace no longer permits. */
     static String refused(ApiException why) {
         return last("refused", why.code(), String.valueOf(why.getMessage()));
     }

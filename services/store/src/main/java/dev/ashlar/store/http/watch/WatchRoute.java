@@ -41,12 +41,13 @@ import dev.ashlar.store.watch.Sink;
  * {@code GET /v1/watch}, also in a keyspace.
  *
  * <ol>
- *   <li>The first event, {@code open}, has the cursor where the watch begins; from then on every put and delete of what
- *       is watched is an event, in the order of its shard, with the cursor after it.
- *   <li>Who comes back with a cursor ({@code Last-Event-ID}, or {@code from}) goes on right there, at any store.
- *   <li>What has been forgotten is 410 {@code compacted} before the first event and an event {@code resync} after it.
- *   <li>A watch may outlive its token: with every heartbeat the access filter is asked again, and the watch ends with the event
- *       {@code refused} when it would not be let in now.
+ *   <li>The first event, {@code open}, has the starting cursor. Each later put or delete of a watched key is an event,
+ *       in the order of its shard, with the cursor after that change.
+ *   <li>A client resumes at any store by sending a cursor in {@code Last-Event-ID} or {@code from}.
+ *   <li>A cursor whose history was compacted gets 410 {@code compacted} before the first event, and the event
+ *       {@code resync} after it.
+ *   <li>The token is checked again periodically. If it no longer permits the watch, the watch ends with the event
+ *       {@code refused}.
  * </ol>
  */
 @Singleton
@@ -54,10 +55,10 @@ public class WatchRoute {
     private static final Set<String> PARAMETERS = Set.of("prefix", "key", "from", "keys_only");
     private static final String LAST_EVENT_ID = "Last-Event-ID";
     private static final long RECHECK_MS = 10_000;
-    /** How long a client may take to read its last event; then its connection is closed, for what it has not taken. */
+    /** Time for a client to read the last event of its watch, after which its connection is closed. */
     private static final long LAST_EVENT_MS = 30_000;
-    /** The same when there is no room for it. */
-    private static final long LAST_EVENT_HURRIED_MS = 1_000;
+    /** The shorter time for a client that was dropped as too slow, since its unsent events hold memory. */
+    private static final long SLOW_CLIENT_LAST_EVENT_MS = 1_000;
 
     private static final String EVENT_STREAM = "text/event-stream";
 
@@ -117,7 +118,7 @@ public class WatchRoute {
                 exact,
                 exact ? ShardHash.shardOf(text, scope.shards()) : -1,
                 query.flag("keys_only") ? SseText.KEYS_ONLY : SseText.WITH_VALUES);
-        // Empty is none: a client that has seen no event yet may send such a header and mean 'from'.
+        // An empty Last-Event-ID counts as missing: a client may send it before its first event, together with 'from'.
         Optional<String> cursor = Optional.ofNullable(request.getHeader(LAST_EVENT_ID))
                 .filter(given -> !given.isEmpty())
                 .or(() -> query.get("from").filter(given -> !given.isEmpty()));
@@ -126,7 +127,7 @@ public class WatchRoute {
             request.response().end();
             return;
         }
-        // The context of the event loop itself, not of this request: what a task for each watch and batch costs counts.
+        // Use the event loop's own context. The request's duplicated context makes each task more expensive.
         Context context = vertx.getOrCreateContext();
         Context loop = context instanceof ContextInternal internal ? internal.unwrap() : context;
         new Watch(request, scope, loop).start(filter, cursor);
@@ -140,7 +141,7 @@ public class WatchRoute {
                 .set(Headers.SERVED_BY, membership.name());
     }
 
-    /** One watch. On its event loop. */
+    /** One watch. Confined to its event loop. */
     private final class Watch implements Sink {
         private final HttpServerRequest request;
         private final HttpServerResponse response;
@@ -224,11 +225,11 @@ public class WatchRoute {
         @Override
         public void tooSlow(String detail) {
             vertx.cancelTimer(timer);
-            last(SseText.resync(ErrorCode.TOO_MANY_REQUESTS, detail), LAST_EVENT_HURRIED_MS);
+            last(SseText.resync(ErrorCode.TOO_MANY_REQUESTS, detail), SLOW_CLIENT_LAST_EVENT_MS);
         }
 
-        private void last(String event, long patienceMs) {
-            long cut = vertx.setTimer(patienceMs, late -> Connections.cut(request));
+        private void last(String event, long timeoutMs) {
+            long cut = vertx.setTimer(timeoutMs, late -> Connections.cut(request));
             response.end(event).onComplete(taken -> vertx.cancelTimer(cut));
         }
 

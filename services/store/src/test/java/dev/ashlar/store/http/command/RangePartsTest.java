@@ -38,10 +38,10 @@ class RangePartsTest {
 
     /** Each list is what one shard says, in order; the answer as a text. */
     @SafeVarargs
-    private String answer(List<Outcome>... shards) {
+    private String outcome(List<Outcome>... shards) {
         Map<Integer, Integer> parts = new HashMap<>();
         List<String> answers = new ArrayList<>();
-        RangeParts.Answer answer = new RangeParts.Answer() {
+        RangeParts.Listener listener = new RangeParts.Listener() {
             @Override
             public void deleted(long keys, boolean atomic) {
                 answers.add("deleted " + keys + (atomic ? " at once" : " in parts"));
@@ -57,7 +57,7 @@ class RangePartsTest {
                             calls.add(call);
                             done.accept(shards[shard].get(parts.merge(shard, 1, Integer::sum) - 1));
                         },
-                        answer)
+                        listener)
                 .delete("p/", shards.length, Optional.of("k"));
         assertThat(answers).hasSize(1);
         return answers.getFirst();
@@ -66,29 +66,29 @@ class RangePartsTest {
     /** Regression: the answer was "nothing was changed" although other shards had deleted their part. */
     @Test
     void aProblemThatSaysNothingWasChangedIsTheAnswerOnlyWhenNothingWas() {
-        assertThat(answer(List.of(LOST), List.of(NO_LEADER))).isEqualTo("timeout of shard 0");
-        assertThat(answer(List.of(NO_LEADER), List.of(LOST))).isEqualTo("timeout of shard 1");
-        assertThat(answer(List.of(deleted(10)), List.of(NO_LEADER))).isEqualTo("timeout of shard 1");
-        assertThat(answer(List.of(DISK_FULL), List.of(deleted(10)))).isEqualTo("timeout of shard 0");
-        assertThat(answer(List.of(part(10, "p/9"), NO_LEADER))).isEqualTo("timeout of shard 0");
-        assertThat(answer(List.of(deleted(0)), List.of(NO_LEADER))).isEqualTo("no_leader of shard 1");
-        assertThat(answer(List.of(DISK_FULL), List.of(deleted(0)))).isEqualTo("disk_full of shard 0");
+        assertThat(outcome(List.of(LOST), List.of(NO_LEADER))).isEqualTo("timeout of shard 0");
+        assertThat(outcome(List.of(NO_LEADER), List.of(LOST))).isEqualTo("timeout of shard 1");
+        assertThat(outcome(List.of(deleted(10)), List.of(NO_LEADER))).isEqualTo("timeout of shard 1");
+        assertThat(outcome(List.of(DISK_FULL), List.of(deleted(10)))).isEqualTo("timeout of shard 0");
+        assertThat(outcome(List.of(part(10, "p/9"), NO_LEADER))).isEqualTo("timeout of shard 0");
+        assertThat(outcome(List.of(deleted(0)), List.of(NO_LEADER))).isEqualTo("no_leader of shard 1");
+        assertThat(outcome(List.of(DISK_FULL), List.of(deleted(0)))).isEqualTo("disk_full of shard 0");
     }
 
     /** No repetition could mend it, and a client that tries again on a timeout would never end. */
     @Test
     void aRequestThatAShardRefusesForGoodIsNotToBeRepeated() {
         Outcome refused = problem(ErrorCode.INVALID_ARGUMENT);
-        assertThat(answer(List.of(deleted(10)), List.of(refused))).isEqualTo("invalid_argument of shard 1");
-        assertThat(answer(List.of(NO_LEADER), List.of(refused), List.of(LOST)))
+        assertThat(outcome(List.of(deleted(10)), List.of(refused))).isEqualTo("invalid_argument of shard 1");
+        assertThat(outcome(List.of(NO_LEADER), List.of(refused), List.of(LOST)))
                 .isEqualTo("invalid_argument of shard 1");
     }
 
     @Test
     void everyPartHasAnIdempotencyKeyOfItsOwnThatARepetitionFindsAgain() {
         List<Outcome> parts = List.of(part(10, "p/3"), part(10, "p/6"), deleted(5));
-        answer(parts);
-        answer(parts);
+        outcome(parts);
+        outcome(parts);
         assertThat(calls).hasSize(6);
         assertThat(calls.get(1).command()).isEqualTo(new KvCommand.DeleteRange("p/", "p/3", 7));
         assertThat(calls.subList(3, 6)).isEqualTo(calls.subList(0, 3));
