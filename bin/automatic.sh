@@ -1,9 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # bin/rollout has the variables of the overlay, and the commands
 # The environment `automatic`, in which the leading coordinator runs the stores' rollout. Sourced by bin/rollout.
 
-is_automatic() { [[ $environment == automatic && $service == store ]]; }
-rollout_settings() { echo "$overlay/automatic.yaml"; }
-
 # Sets `rollout_phase`, `rollout_step`, `rollout_text` and `rollout_figures` from the stores' StatefulSet. The phase is
 # `pending` until the coordinator has seen the pod template, a retry and a skip; `last_phase` is the one that it wrote.
 read_rollout() {
@@ -54,34 +51,10 @@ rollout_complete() {
   return 1
 }
 
-# Other coordinators would never lower the partition, and the probes need a keyspace.
-refuse_automatic() {
-  local pods pod format
-  grep -qF ashlar.dev/rollout "$tree/apps/current/store.yaml" ||
-    die "Argo CD would undo each step: copy ignoreDifferences of gitops/apps/current/store.yaml to $tree/apps/current/store.yaml; nothing was changed"
-  grep -qF ashlar.dev/stopped "$tree/overlays/stopped/store/replicas.yaml" ||
-    die "no store would start after a stop: copy gitops/overlays/stopped/store/replicas.yaml to $tree/overlays/stopped/store; nothing was changed"
-  [ -z "$force" ] || return 0
-  pods=$(kube -n "$namespace" get pods -l app.kubernetes.io/name=coordinator -o 'jsonpath={.items[*].metadata.name}') ||
-    die "kubectl cannot read the coordinators, whose version automatic depends on: set KUBECONFIG, or FORCE=1; nothing was changed"
-  if [ -z "$pods" ] && grep -Eq 'coordinator:0\.[123]\.0' "$tree/overlays/rolling/coordinator/version.yaml"; then
-    die "automatic needs coordinators of 0.4.0 or later, and $tree/overlays/rolling/coordinator/version.yaml names older ones; nothing was changed"
-  fi
-  for pod in $pods; do
-    metrics_of "$pod" > "$scratch/read"
-    [ -s "$scratch/read" ] || die "cannot read the metrics of $pod: try again when it runs, or set FORCE=1; nothing was changed"
-    format=$(sed -n 's/^ashlar_cluster_data_format \([0-9]*\).*/\1/p' "$scratch/metrics")
-    [ -n "$format" ] ||
-      die "automatic needs coordinators of 0.4.0 or later, and $pod is older: $make release SERVICE=coordinator VERSION=... comes first; nothing was changed"
-    [ "$format" -ge 4 ] || die "automatic needs data format 4, and $pod reports $format: ashlar finalize comes first; nothing was changed"
-  done
-  stop_forwards
-}
-
 refuse_rejected_revision() { # ENVIRONMENT that would start it
   read_rollout
   [ "$rollout_phase" != unknown ] || say "warning: the rollout is $rollout_text. $1 starts the revision in git, even a rejected one"
-  [ "${running##*/}" != stopped ] || rollout_phase=$last_phase
+  [ "$running_environment" != stopped ] || rollout_phase=$last_phase
   [[ $rollout_phase != rejected || -n $force ]] ||
     die "the last revision was rejected, and $1 would give it to all stores: revert its commit first, or set FORCE=1; nothing was changed"
 }

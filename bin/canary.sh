@@ -11,7 +11,9 @@ auto_release() { # VERSION
   local judged verdict reason figures
   [[ $soak_s =~ ^[1-9][0-9]{0,4}$ ]] || die "SOAK is a number of seconds, such as 60, not '$soak_s'"
   [ "$wait_s" -gt 0 ] || die "AUTO=1 waits for each step: leave out WAIT=0"
-  [[ -n $rollout_file && $folder == "$running" ]] || die "AUTO=1 needs a running environment with a partition: $make switch TO=partitioned comes first"
+  if [ -z "$rollout_file" ] || ! is_running; then
+    die "AUTO=1 needs a running environment with a partition: $make switch TO=partitioned comes first"
+  fi
   [ "$replicas" -ge 2 ] || die "AUTO=1 compares pods, and $service has only one"
   command -v curl > /dev/null || die "AUTO=1 needs curl"
   reason=$(verdict_on /dev/null) || die "${reason:-awk cannot run bin/canary.awk}; nothing was changed"

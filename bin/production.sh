@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # bin/rollout sources this file, and shares its variables and functions
-# The commands of bin/rollout for the production overlay that OVERLAY names. These functions replace those that know
-# the files of the environments. Components take the place of environments: stop, restore and partition.
+# The functions that bin/rollout lists for an installation, for the production overlay that OVERLAY names.
+# Components take the place of environments: stop, restore and partition.
 
 production=${OVERLAY:?}
 production=${production%/}
@@ -11,8 +11,10 @@ base=$(yaml_values "$list" - '/production/base/?([?]|$)')
 [ -z "${CLUSTER:-}${ENVIRONMENT:-}" ] || die "OVERLAY excludes CLUSTER and ENVIRONMENT; nothing was changed"
 
 bootstrap_value() { yaml_values "$production/bootstrap/kustomization.yaml" - "^$1=" | sed 's/^[^=]*=//'; } # NAME
-application() { bootstrap_value namespace; }
 namespace=${NAMESPACE:-$(yaml_first "$list" namespace)} argocd=$(bootstrap_value argocd)
+installation_file=$list
+recovery_files=("$list" "$parameters_file")
+claim_advice='Argo CD creates it with the next sync'
 
 # Components and their parameters
 
@@ -28,7 +30,7 @@ set_parameter() { # NAME VALUE: an empty value removes the line
   cat "$scratch/edited" > "$parameters_file"
 }
 
-# Version, replicas and partition
+# The entries of `images` and `replicas`
 
 entry_lines() { # LIST KEY [FILE]: `kustomize edit` may have added an entry with the image's real name, whose version wins
   local lines=''
@@ -47,18 +49,15 @@ set_entry_value() { # LIST KEY VALUE
   cat "$scratch/edited" > "$list"
 }
 
-usual_environment() { if uses partition; then echo partitioned; else echo automatic; fi; }
-is_automatic() { [ "$service" = store ] && ! uses '(stop|partition)'; }
-rollout_settings() { echo "$production/settings.yaml"; }
-warn_of_missing_backup() { uses s3 || say "warning: backups stay in the cluster, and are lost with it. Add the component s3 to $list"; }
+# What is stated for the service
 
 locate() {
   if uses stop; then environment=stopped; elif uses restore; then environment=recovery; else environment=$(usual_environment); fi
-  running=$environment folder=$environment
+  running_environment=$environment
 }
 
 load() {
-  overlay=$production version_file=$list replicas_file=$list rollout_file='' partition=0
+  version_file=$list replicas_file=$list rollout_file='' partition=0
   image=$(entry_value images newName) version=$(entry_value images newTag) replicas=$(entry_value replicas count)
   [ -n "$version" ] || version=$(entry_value images digest | sed 's/^/@/')
   [[ -n $image && -n $version && $replicas =~ $NUMBER ]] ||
@@ -70,13 +69,25 @@ load() {
   fi
 }
 
+is_running() { :; }
+is_automatic() { [ "$service" = store ] && ! uses '(stop|partition)'; }
+environment_file() { echo "$list"; }
+rollout_settings() { echo "$production/settings.yaml"; }
 image_registry() { entry_value images newName | cut -d / -f 1; }
+usual_environment() { if uses partition; then echo partitioned; else echo automatic; fi; }
+application() { bootstrap_value namespace; }
+warn_of_missing_backup() { uses s3 || say "warning: backups stay in the cluster, and are lost with it. Add the component s3 to $list"; }
+
+# Edits
+
+refuse_edits() { :; } # the overlay states its version in every environment
 set_version() {
   [ -z "$(entry_value images digest)" ] || die "$list pins $service by a digest, which overrides any tag: edit both by hand; nothing was changed"
   [[ $1 =~ ^[A-Za-z0-9_.:@-]+$ ]] && set_entry_value images newTag "'$1'" && version=$1
 }
 set_replicas() { set_entry_value replicas count "$1" && replicas=$1; }
 set_partition() { [ -z "$rollout_file" ] || { set_parameter partition "$1" && partition=$1; }; }
+restore_version() { set_version "$(image_at "$1" | sed 's|.*/||; s|^[^:]*:||')"; }
 
 # The history: each takes a COMMIT
 
@@ -87,9 +98,43 @@ image_at() {
 is_before_installation() { [ -n "$(value_at "$1" "$list" newTag '^VERSION$')" ]; }
 partition_at() { { git show "$1:$parameters_file" 2> /dev/null || true; } | last_value partition; }
 was_automatic() { [[ $service == store && -z $(value_at "$1" "$list" - "$(component_pattern partition)") ]]; }
-restore_version() { set_version "$(image_at "$1" | sed 's|.*/||; s|^[^:]*:||')"; }
 
-# Stop, restore and recovery
+# Point-in-time recovery
+
+# The overlay always has the claim and the Job's image, and a restore needs neither zones nor further components.
+refuse_recovery() { :; }
+recovery_has_image() { :; }
+
+recovery_job() { echo "recover-$(parameter recoverId)"; }
+recovery_target() {
+  local timeline exclude disk
+  timeline=$(parameter recoverTimeline) exclude=$(parameter recoverExclude) disk=$(parameter recoverDisk)
+  ! uses recover || echo "$(parameter recoverAt)${timeline:+ of $timeline}${exclude:+ without $exclude}${disk:+ on $disk}"
+}
+
+set_recovery() { # [ID TIME TIMELINE EXCLUDE DISK]
+  local name
+  editing=("${recovery_files[@]}")
+  for name in Id At Timeline Exclude Disk; do
+    set_parameter "recover$name" "${1:-}"
+    [ $# = 0 ] || shift
+  done
+}
+
+request_recovery() { # TIME TIMELINE EXCLUDE DISK
+  set_recovery "$(date -u +%Y%m%d-%H%M%S)-$RANDOM" "$@"
+  use recover
+  commit "Recover the state of $1" '' "recover $1" "${recovery_files[@]}"
+}
+
+withdraw_recovery() {
+  set_recovery
+  drop recover
+}
+
+step_after_stop() { echo "$make verify-backup      # prints the command that deletes the claims"; }
+
+# Whole commands
 
 switch() { # ENVIRONMENT
   local to=${1:-} at
@@ -124,42 +169,6 @@ switch() { # ENVIRONMENT
     await
   done
 }
-
-recovery_files=("$list" "$parameters_file")
-claim_advice='Argo CD creates it with the next sync'
-
-# The overlay always has the claim and the Job's image, and a restore needs neither zones nor further components.
-refuse_recovery() { :; }
-recovery_has_image() { :; }
-
-recovery_job() { echo "recover-$(parameter recoverId)"; }
-recovery_target() {
-  local timeline exclude disk
-  timeline=$(parameter recoverTimeline) exclude=$(parameter recoverExclude) disk=$(parameter recoverDisk)
-  ! uses recover || echo "$(parameter recoverAt)${timeline:+ of $timeline}${exclude:+ without $exclude}${disk:+ on $disk}"
-}
-
-set_recovery() { # [ID TIME TIMELINE EXCLUDE DISK]
-  local name
-  editing=("${recovery_files[@]}")
-  for name in Id At Timeline Exclude Disk; do
-    set_parameter "recover$name" "${1:-}"
-    [ $# = 0 ] || shift
-  done
-}
-
-request_recovery() { # TIME TIMELINE EXCLUDE DISK
-  set_recovery "$(date -u +%Y%m%d-%H%M%S)-$RANDOM" "$@"
-  use recover
-  commit "Recover the state of $1" '' "recover $1" "${recovery_files[@]}"
-}
-
-withdraw_recovery() {
-  set_recovery
-  drop recover
-}
-
-step_after_stop() { echo "$make verify-backup      # prints the command that deletes the claims"; }
 
 # With the components stop and restore, the Job `restore` only verifies. An earlier Job goes first: its result may be
 # that of another backup.

@@ -2,12 +2,6 @@
 # Point-in-time recovery by commits: docs/operations/point-in-time.md. One commit adds a Job that turns the archive into a
 # backup in the claim `backup`, and names that file for the restore Job. `switch` takes both out again.
 
-recovery_list=$tree/overlays/current/store/kustomization.yaml
-recovery_request=$tree/overlays/current/store/recover/kustomization.yaml
-recovery_restore=$tree/components/restore/restore.yaml
-recovery_files=("$recovery_list" "$recovery_request" "$recovery_restore")
-claim_advice="components/backup in $recovery_list creates it, as does WAIT=0 $make switch TO=partitioned"
-
 recover() { # TIME [TIMELINE [EXCLUDE [DISK]]]
   local at=${1:-} timeline=${2:-} exclude=${3:-} disk=${4:-} target
   local clock='[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}([.][0-9]{1,9})?'
@@ -19,7 +13,7 @@ recover() { # TIME [TIMELINE [EXCLUDE [DISK]]]
   [[ $exclude =~ ^([-a-z0-9]+(,[-a-z0-9]+)*)?$ ]] ||
     die "'$exclude' is not a list of keyspaces, such as EXCLUDE=team-a,team-b; nothing was changed"
   [[ $disk =~ ^([1-9][0-9]{0,5}[MGT]i)?$ ]] || die "'$disk' is not a size, such as DISK=20Gi; nothing was changed"
-  [ "${running##*/}" != recovery ] ||
+  [ "$running_environment" != recovery ] ||
     die "a restore may be reading the last recovery: $make switch TO=stopped first; nothing was changed"
   refuse_recovery
   if can_see_jobs && ! kube -n "$namespace" get pvc backup > /dev/null; then
@@ -54,21 +48,7 @@ advise_recovery() { # REFUSAL TIME TIMELINE EXCLUDE DISK
   fi
 }
 
-refuse_recovery() {
-  require_current
-  [ -f "$tree/components/recover/recover.yaml" ] ||
-    die "$tree lacks components/recover: take it from this version of Ashlar (bin/cluster does that); nothing was changed"
-  [ "${running##*/}" != rolling ] || uses backup ||
-    die "the environment rolling has no claim for backups: $claim_advice; nothing was changed"
-  refuse_restore_without_tls
-  refuse_missing_zones "$(folder_of recovery)"
-}
-
-# What the committed Job recovers; nothing without one.
-recovery_target() { [ ! -f "$recovery_request" ] || tr -d '\r' < "$recovery_request" | sed -n 's/^# Target: //p'; }
-
 can_see_jobs() { kube -n "$namespace" get jobs -o name > /dev/null; }
-recovery_job() { yaml_get "$recovery_request" value '^recover-'; }
 
 # Finished pods keep a deleted claim from going away, and no new pod can mount it.
 refuse_terminating_claim() {
@@ -79,26 +59,6 @@ refuse_terminating_claim() {
   kubectl -n $namespace delete pods -l 'app.kubernetes.io/name in (store-backup,store-recover)'"
 }
 
-# The restore would fail only after the disks are deleted.
-refuse_restore_without_tls() {
-  local overlay used
-  used=$({ layers "$tree/overlays/current/store"; echo "$tree/overlays/recovery/store"; } |
-    while read -r overlay; do components_of "$overlay"; done)
-  ! grep -qx tls <<< "$used" || grep -qx restore/tls <<< "$used" ||
-    die "the restore needs components/restore/tls in $recovery_list: add it, commit and push; nothing was changed"
-}
-
-# The image is written out, since the environment `stopped` has no version and a Job cannot be changed.
-recovery_image() {
-  local started reference
-  started=$(last_started_folder) || exit
-  reference=$(stated_in "$started/store" version.yaml)
-  reference=$(yaml_get "${reference:-$tree/overlays/rolling/store/version.yaml}" image "$(image_of store)") || exit
-  echo "$(parameter registry)/$reference"
-}
-
-recovery_has_image() { grep -qF "'$(recovery_image)'" "$recovery_request"; }
-
 # Whether the committed Job has succeeded so long ago that `latest` is no longer true, or into a claim that is gone.
 is_outdated() {
   local ended claimed hour_ago=$(($(date +%s) - 3600)) format=+%Y-%m-%dT%H:%M:%SZ
@@ -106,49 +66,6 @@ is_outdated() {
   claimed=$(kube -n "$namespace" get pvc backup -o 'jsonpath={.metadata.creationTimestamp}') || true
   hour_ago=$(date -u -d "@$hour_ago" $format 2> /dev/null || date -u -r "$hour_ago" $format)
   [[ -n $ended && ($ended < $hour_ago || $ended < $claimed) ]]
-}
-
-request_recovery() { # TIME TIMELINE EXCLUDE DISK TARGET
-  local id file image timeline='' exclude=''
-  image=$(recovery_image) || exit
-  [ -z "$2" ] || timeline="--timeline, '$2', "
-  [ -z "$3" ] || exclude="--exclude-keyspaces, '$3', "
-  id=$(date -u +%Y%m%d-%H%M%S)-$RANDOM
-  file=/backup/point-in-time-$id.backup
-  editing=("$recovery_list" "$recovery_restore")
-  yaml_set "$recovery_restore" - '^/backup' "$file" || exit
-  # As the first component, so that those for the cloud identity and OpenShift patch its Job.
-  [ -f "$recovery_request" ] || list_component "$recovery_list" ./recover
-  mkdir -p "${recovery_request%/*}"
-  cat > "$recovery_request" << END
-# Written by \`make recover\`. \`make switch\` removes it at the end of the recovery.
-# Target: $5
-apiVersion: kustomize.config.k8s.io/v1alpha1
-kind: Component
-components:
-  - ../../../../components/recover
-patches:
-  - target: {kind: Job, name: recover}
-    patch: |
-      - {op: replace, path: /metadata/name, value: recover-$id}
-      - {op: replace, path: /spec/template/spec/containers/0/image, value: '$image'}
-      - op: replace
-        path: /spec/template/spec/containers/0/args
-        value: [recover, --job, --at, '$1', $timeline$exclude$file]
-END
-  [ -z "$4" ] || cat >> "$recovery_request" << END
-      - {op: add, path: /spec/template/spec/containers/0/resources/requests/ephemeral-storage, value: $4}
-END
-  git add -- "$recovery_request"
-  commit "Recover the state of $1" '' "recover $1" "${recovery_files[@]}"
-}
-
-# Edits the files back; the caller commits them.
-withdraw_recovery() {
-  editing=("${recovery_files[@]}")
-  yaml_set "$recovery_restore" - '^/backup' /backup || exit
-  unlist_component "$recovery_list" '^[.]/recover$' || exit
-  rm -r "${recovery_request%/*}"
 }
 
 # The steps that delete disks are printed only for a Job that has succeeded.
@@ -186,8 +103,6 @@ To keep the cluster as it is, run only the last step.
 END
 }
 
-step_after_stop() { claim_deletion; }
-
 # The command that deletes the claims of stores and coordinators. It names them, since a label may be on `backup` too.
 claim_deletion() {
   local claims
@@ -195,14 +110,6 @@ claim_deletion() {
     { echo "# delete the claims data-store-N and data-coordinator-N by name; kubectl cannot list them from here"; return; }
   claims=$(sed -nE 's/^.*[/](data-(store|coordinator)-[0-9]+)$/\1/p' <<< "$claims" | xargs)
   if [ -n "$claims" ]; then echo "kubectl -n $namespace delete pvc $claims"; else echo "# no store or coordinator has a claim"; fi
-}
-
-verify_backup() { die "verify-backup needs a production overlay: set OVERLAY=FOLDER; nothing was changed"; }
-
-usual_environment() {
-  local started
-  started=$(last_started_folder)
-  case $started in */automatic | */rolling) echo "${started##*/}" ;; *) echo partitioned ;; esac
 }
 
 # The newest line of the Job's log, or why it has none.

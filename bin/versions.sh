@@ -53,7 +53,7 @@ read_versions() {
 # Lines `COMMIT IMAGE PARTITION RECORD [STEP]`, the newest first.
 version_history() {
   local commits commit reference at step
-  commits=$(pushed_commits HEAD "$version_file" "$tree/parameters/parameters.yaml" ${rollout_file:+"$rollout_file"} |
+  commits=$(pushed_commits HEAD "$version_file" "$installation_file" ${rollout_file:+"$rollout_file"} |
     sed -n "1,${HISTORY_MAX}p") || return
   for commit in $commits; do
     if is_before_installation "$commit"; then break; fi
@@ -65,18 +65,6 @@ version_history() {
     echo "$commit $reference ${at:-0} $(record_of "$commit" "$reference") ${step##*$'\n'}"
   done
 }
-
-# The history of a fork begins with the commits of Ashlar itself, whose tag this installation never ran.
-is_before_installation() { # COMMIT
-  local example=https://git.example/you/ashlar.git
-  [[ $(value_at "$1" "$tree/parameters/parameters.yaml" repoURL .) == "$example" && $(parameter repoURL) != "$example" ]]
-}
-
-# Each takes a COMMIT.
-image_at() { value_at "$1" "$version_file" image "$(image_of "$service")"; }
-partition_at() { value_at "$1" "$rollout_file" partition "$NUMBER"; }
-was_automatic() { [ -n "$(value_at "$1" "$tree/overlays/current/$service/kustomization.yaml" - '/automatic/store/?$')" ]; }
-restore_version() { git restore --source="$1" --worktree -- "$version_file"; }
 
 # Whether the coordinator has recorded a complete rollout: completed, missing, or unneeded outside of `automatic`.
 record_of() { # COMMIT IMAGE
