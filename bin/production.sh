@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # bin/rollout sources this file, and shares its variables and functions
 # The functions that bin/rollout lists for an installation, for the production overlay that OVERLAY names.
-# Components take the place of environments: stop, restore and partition.
+# Components take the place of environments: stop, restore, partition and rolling. Of the last two, partition wins.
 
 production=${OVERLAY:?}
 production=${production%/}
@@ -70,11 +70,11 @@ load() {
 }
 
 is_running() { :; }
-is_automatic() { [ "$service" = store ] && ! uses '(stop|partition)'; }
+is_automatic() { [ "$service" = store ] && ! uses '(stop|partition|rolling)'; }
 environment_file() { echo "$list"; }
 rollout_settings() { echo "$production/settings.yaml"; }
 image_registry() { entry_value images newName | cut -d / -f 1; }
-usual_environment() { if uses partition; then echo partitioned; else echo automatic; fi; }
+usual_environment() { if uses partition; then echo partitioned; elif uses rolling; then echo rolling; else echo automatic; fi; }
 application() { bootstrap_value namespace; }
 warn_of_missing_backup() { uses s3 || say "warning: backups stay in the cluster, and are lost with it. Add the component s3 to $list"; }
 
@@ -97,7 +97,7 @@ image_at() {
 }
 is_before_installation() { [ -n "$(value_at "$1" "$list" newTag '^VERSION$')" ]; }
 partition_at() { { git show "$1:$parameters_file" 2> /dev/null || true; } | last_value partition; }
-was_automatic() { [[ $service == store && -z $(value_at "$1" "$list" - "$(component_pattern partition)") ]]; }
+was_automatic() { [[ $service == store && -z $(value_at "$1" "$list" - "$(component_pattern '(partition|rolling)')") ]]; }
 
 # Point-in-time recovery
 
@@ -138,22 +138,23 @@ step_after_stop() { echo "$make verify-backup      # prints the command that del
 
 switch() { # ENVIRONMENT
   local to=${1:-} at
-  [[ $to =~ ^(automatic|partitioned|stopped|recovery)$ ]] ||
-    die "no environment '$to': $make switch TO=... takes one of: automatic partitioned stopped recovery"
+  [[ $to =~ ^(automatic|rolling|partitioned|stopped|recovery)$ ]] ||
+    die "no environment '$to': $make switch TO=... takes one of: automatic rolling partitioned stopped recovery"
   begin "${recovery_files[@]}"
   at=$(parameter partition)
   if uses partition; then
     [[ ${at:-0} == 0 || $to == stopped || $to == "$environment" ]] ||
       die "a release is in progress: store is at partition $at. $make promote or $make rollback comes first"
-  elif [ "$to" = partitioned ]; then
+  elif [[ $to =~ ^(rolling|partitioned)$ ]] && ! uses rolling; then
     refuse_rejected_revision "$to"
   fi
   editing=("${recovery_files[@]}")
   case $to in
     stopped) drop restore; use stop ;;
     recovery) drop stop; use restore ;;
-    automatic) drop '(stop|restore|partition)'; withdraw_recovery; set_parameter restoreFrom '' ;;
-    partitioned) drop '(stop|restore)'; withdraw_recovery; set_parameter restoreFrom ''; use partition ;;
+    automatic) drop '(stop|restore|partition|rolling)'; withdraw_recovery; set_parameter restoreFrom '' ;;
+    rolling) drop '(stop|restore|partition)'; withdraw_recovery; set_parameter restoreFrom ''; use rolling ;;
+    partitioned) drop '(stop|restore|rolling)'; withdraw_recovery; set_parameter restoreFrom ''; use partition ;;
   esac
   if git diff --quiet -- "${editing[@]}"; then
     editing=()
