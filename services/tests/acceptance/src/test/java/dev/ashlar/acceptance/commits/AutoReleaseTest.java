@@ -55,7 +55,7 @@ class AutoReleaseTest {
     @BeforeEach
     void partitionedInstallation() throws Exception {
         installation = Installation.create(directory);
-        installation.run("bin/rollout switch partitioned");
+        installation.given("bin/rollout switch partitioned");
         Files.writeString(directory.resolve("kubectl"), KUBECTL);
         Files.writeString(directory.resolve("page"), IDLE_PAGE);
         meanwhile("");

@@ -61,7 +61,8 @@ class AutomaticTest {
 
     @Test
     void releaseSucceedsOnlyWhenItsOwnRevisionIsComplete() throws Exception {
-        user.run("bin/rollout switch automatic && bin/rollout release 2.0.0");
+        user.given("bin/rollout switch automatic");
+        user.run("bin/rollout release 2.0.0");
         String command = CLUSTER + "WAIT=1 SET='%s' bin/rollout release 2.0.0";
 
         assertThat(user.run(command.formatted("b|2 b|2 b|0|0|0|0|complete|||"))).contains("done");
@@ -79,7 +80,8 @@ class AutomaticTest {
     /** Regression: with Kustomize's {@code images:} above version.yaml, a release that changed nothing was "done". */
     @Test
     void releaseComparesTheImagesThatRun() throws Exception {
-        user.run("bin/rollout switch automatic && bin/rollout release 2.0.0");
+        user.given("bin/rollout switch automatic");
+        user.run("bin/rollout release 2.0.0");
         String command =
                 CLUSTER + "WAIT=1 SET='b|2 b|2 b|0|0|0|0|complete|||' IMAGES='store-0 %s' bin/rollout release 2.0.0";
 
@@ -116,7 +118,8 @@ class AutomaticTest {
     @Test
     void rollbackInASickClusterIsJudgedAndSaysHowToSkipThat() throws Exception {
         String settings = "gitops/environments/automatic/store/automatic.yaml";
-        user.run("bin/rollout switch automatic && bin/rollout release 2.0.0 && bin/rollout rollback");
+        user.given("bin/rollout switch automatic");
+        user.run("bin/rollout release 2.0.0 && bin/rollout rollback");
         String command = CLUSTER + "WAIT=1 SET='a|2 b|2 b|0|0|0|0|%s||store-1 is not ready' bin/rollout rollback";
 
         assertThat(user.file(settings)).content().contains("rollout-skip: '0'");
@@ -127,7 +130,7 @@ class AutomaticTest {
 
     @Test
     void switchToRollingNeedsNoClusterButStartsNoRejectedRevision() throws Exception {
-        user.run("bin/rollout switch automatic");
+        user.given("bin/rollout switch automatic");
 
         assertThat(user.refused(CLUSTER + "SET='a|2 b|2 b|0|0|0|0|rejected|||' bin/rollout switch rolling"))
                 .contains("revert its commit first");

@@ -22,14 +22,42 @@ record Installation(Path folder) {
     static Installation create(Path directory) throws Exception {
         Programs.require("kubectl");
         Installation made = new Installation(directory.resolve("clone"));
-        ok(directory, "git", "init", "-q", "-b", "main", "clone");
-        Programs.identify(made.folder);
-        Programs.copy(ROOT.resolve("gitops"), made.file("gitops"));
-        Programs.copy(ROOT.resolve("bin"), made.file("bin"));
-        ok(directory, "git", "init", "-q", "--bare", "origin.git");
-        made.git("remote", "add", "origin", "../origin.git");
-        made.push();
+        Snapshots.setUp(directory, "installation", () -> {
+            made.init();
+            Programs.copy(ROOT.resolve("gitops"), made.file("gitops"));
+            Programs.copy(ROOT.resolve("bin"), made.file("bin"));
+            made.push();
+            made.pack();
+        });
         return made;
+    }
+
+    /** Creates the empty clone, and its remote {@code origin.git} beside it. */
+    void init() throws Exception {
+        ok(folder.getParent(), "git", "init", "-q", "--template=", "-b", "main", "clone");
+        ok(folder.getParent(), "git", "init", "-q", "--template=", "-b", "main", "--bare", "origin.git");
+        Programs.identify(folder);
+        git("remote", "add", "origin", "../origin.git");
+        // Otherwise each commit, fetch and push starts one more process.
+        git("config", "maintenance.auto", "false");
+        git("-C", "../origin.git", "config", "receive.autogc", "false");
+    }
+
+    /** One pack is copied faster than hundreds of loose objects. */
+    void pack() throws Exception {
+        git("repack", "-adq");
+        git("-C", "../origin.git", "repack", "-adq");
+    }
+
+    /**
+     * Runs a command line that only prepares a test. A later test that gives the same line after the same commit gets a
+     * copy of the result.
+     */
+    void given(String line) throws Exception {
+        assertThat(git("status", "--porcelain"))
+                .as("changes that a copy would lose")
+                .isEmpty();
+        Snapshots.setUp(folder.getParent(), git("rev-parse", "HEAD") + " " + line, () -> run(line));
     }
 
     Path file(String path) {

@@ -25,9 +25,9 @@ class ProductionTest {
     @BeforeEach
     void install(@TempDir Path directory) throws Exception {
         user = Installation.create(directory);
-        user.run("git tag v1 && git push -q origin v1");
-        user.run("NAMESPACE=kv TAG=1.10 gitops/production/make-overlay " + FOLDER + " images.example:5000/you");
-        user.push();
+        user.given("""
+                git tag v1 && NAMESPACE=kv TAG=1.10 gitops/production/make-overlay %s images.example:5000/you &&
+                git commit -q -a -m Edit && git push -q origin main v1""".formatted(FOLDER));
     }
 
     @Test

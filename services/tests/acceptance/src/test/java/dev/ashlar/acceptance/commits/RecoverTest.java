@@ -28,7 +28,7 @@ class RecoverTest {
     @BeforeEach
     void install(@TempDir Path directory) throws Exception {
         user = Installation.create(directory);
-        user.run("bin/rollout release 2.0.0 && bin/rollout switch partitioned");
+        user.given("bin/rollout release 2.0.0 && bin/rollout switch partitioned");
     }
 
     private JsonNode job(String name) throws Exception {

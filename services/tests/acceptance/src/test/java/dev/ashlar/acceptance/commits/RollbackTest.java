@@ -122,7 +122,7 @@ class RollbackTest {
 
     @Test
     void skipsTagsWhoseAutomaticRolloutNeverCompleted() throws Exception {
-        user.run("bin/rollout switch automatic");
+        user.given("bin/rollout switch automatic");
         push("1.0", "1", "superseded");
         user.run("bin/rollout release worse");
         assertThat(rollsBackTo("1.0", completed("store:1.0"))).contains("skipping ashlar/store:1 ");
@@ -134,7 +134,7 @@ class RollbackTest {
 
     @Test
     void doesNotSkipATagThatAnotherEnvironmentMayHaveCompleted() throws Exception {
-        user.run("bin/rollout switch automatic");
+        user.given("bin/rollout switch automatic");
         push("1.0", "2.0");
         user.run("bin/rollout switch rolling");
         push("3.0");

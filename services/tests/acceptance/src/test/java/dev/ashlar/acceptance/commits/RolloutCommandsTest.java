@@ -41,10 +41,12 @@ class RolloutCommandsTest {
     @BeforeEach
     void clonedRepository() throws Exception {
         clone = directory.resolve("clone");
-        ok(directory, "git", "init", "-q", "--bare", "-b", "main", "origin.git");
-        ok(directory, "git", "clone", "-q", "origin.git", "clone");
-        ok(clone, "git", "checkout", "-q", "-B", "main");
-        identify(clone);
+        Snapshots.setUp(directory, "partitioned, without the scripts", this::createRepository);
+    }
+
+    private void createRepository() throws Exception {
+        Installation user = new Installation(clone);
+        user.init();
         copy(ROOT.resolve("gitops"), clone.resolve("gitops"));
         Path parameters = clone.resolve("gitops/parameters/parameters.yaml");
         Files.writeString(
@@ -55,9 +57,8 @@ class RolloutCommandsTest {
             Files.writeString(
                     current, Files.readString(current).replace("../../rolling/", "../../../environments/partitioned/"));
         }
-        ok(clone, "git", "add", "-A");
-        ok(clone, "git", "commit", "-q", "-m", "Begin");
-        ok(clone, "git", "push", "-q", "origin", "main");
+        user.push();
+        user.pack();
     }
 
     @Test
@@ -203,7 +204,8 @@ class RolloutCommandsTest {
     }
 
     private void hook(String name, String commands) throws IOException {
-        Path hook = Files.writeString(directory.resolve("origin.git/hooks/" + name), "#!/bin/sh\n" + commands);
+        Path hooks = Files.createDirectories(directory.resolve("origin.git/hooks"));
+        Path hook = Files.writeString(hooks.resolve(name), "#!/bin/sh\n" + commands);
         assertThat(hook.toFile().setExecutable(true)).isTrue();
     }
 
