@@ -25,7 +25,8 @@ tree_parameter() { yaml_first "$installation_file" "$1"; }
 environments() {
   local folder
   for folder in "$tree"/{overlays,environments}/*/; do
-    [ ! -d "$folder/store" ] || basename "$folder"
+    folder=${folder%/}
+    [ ! -d "$folder/store" ] || echo "${folder##*/}"
   done | sort -u | grep -vx current | tr '\n' ' '
 }
 

@@ -7,6 +7,8 @@
 
 # shellcheck disable=SC2034 # for the scripts that source this file
 NUMBER='^(0|[1-9][0-9]*)$' # YAML reads 010 as 8
+NEWLINE='
+'
 
 # The PATTERN for the image of a service, beside those of sidecars.
 image_of() { echo "$1([:@]|\$)"; } # SERVICE
@@ -35,12 +37,14 @@ yaml_scan() { # FILE KEY PATTERN [NEW]
 # All selected values; nothing for a file that is not there.
 yaml_values() { [ ! -f "$1" ] || yaml_scan "$1" "$2" "$3"; } # FILE KEY PATTERN
 
-yaml_first() { yaml_values "$1" "$2" . | sed -n 1p; } # FILE KEY
+first_line() { [ -z "$1" ] || printf '%s\n' "${1%%"$NEWLINE"*}"; } # TEXT
+
+yaml_first() { yaml_found=$(yaml_values "$1" "$2" .) && first_line "$yaml_found"; } # FILE KEY
 
 # The one selected value. Fails with a message when there is none, or several.
 yaml_get() { # FILE KEY PATTERN
   yaml_found=$(yaml_values "$@")
-  if [ "$(echo "$yaml_found" | grep -c .)" != 1 ]; then
+  if [ -z "$yaml_found" ] || [ "$yaml_found" != "${yaml_found%%"$NEWLINE"*}" ]; then
     echo "${0##*/}: $1 needs exactly one '$2' whose value, on the same line, matches $3. Fix the file; nothing was changed" >&2
     return 1
   fi
@@ -83,10 +87,16 @@ unlist_component() { # FILE PATTERN
 }
 
 # The folder of the same service that an overlay builds on, as a path from the repository's root.
-built_on() ( # OVERLAY [KUSTOMIZATION]: default its own
-  entry=$(yaml_values "${2:-$1/kustomization.yaml}" - "^[.][.]/.*/${1##*/}/?\$" | sed -n 1p)
-  [ -z "$entry" ] || echo "$1/${entry%/}" | sed -e :up -e 's|[^/.][^/]*/[.][.]/||' -e 't up'
-)
+built_on() { # OVERLAY [KUSTOMIZATION]: default its own
+  yaml_found=$(yaml_values "${2:-$1/kustomization.yaml}" - "^[.][.]/.*/${1##*/}/?\$") || return
+  [ -n "$yaml_found" ] || return 0
+  yaml_found=/${1%/}/${yaml_found%%"$NEWLINE"*}
+  while yaml_parent=${yaml_found%%/../*} && [ "$yaml_parent" != "$yaml_found" ]; do
+    yaml_found=${yaml_parent%/*}/${yaml_found#*/../}
+  done
+  yaml_found=${yaml_found%/}
+  echo "${yaml_found#/}"
+}
 
 # An overlay and those below it, from the top down. With FILE, the list ends at the first overlay that has this file.
 layers() ( # OVERLAY [FILE]
@@ -99,9 +109,11 @@ layers() ( # OVERLAY [FILE]
 )
 
 # The file of this name that counts for an overlay: its own, or that of an overlay below it.
-stated_in() ( # OVERLAY FILE
-  layers "$1" "$2" | while read -r overlay; do [ ! -f "$overlay/$2" ] || echo "$overlay/$2"; done
-)
+stated_in() { # OVERLAY FILE
+  yaml_found=$(layers "$1" "$2") || return
+  yaml_found=${yaml_found##*"$NEWLINE"}/$2
+  [ ! -f "$yaml_found" ] || echo "$yaml_found"
+}
 
 # The components that one overlay names, such as `backup/s3`.
 components_of() { yaml_values "$1/kustomization.yaml" - /components/ | sed 's|.*/components/||; s|/$||'; } # OVERLAY

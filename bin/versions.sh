@@ -93,4 +93,8 @@ pushed_commits() { # FROM FILE...
 }
 
 # Nothing if the commit lacks the file.
-value_at() { { git show "$1:$2" 2> /dev/null || true; } | yaml_scan - "$3" "$4" | sed -n 1p; } # COMMIT FILE KEY PATTERN
+value_at() { # COMMIT FILE KEY PATTERN
+  local values
+  git show "$1:$2" > "$scratch/shown" 2> /dev/null || return 0
+  values=$(yaml_scan "$scratch/shown" "$3" "$4") && first_line "$values"
+}
