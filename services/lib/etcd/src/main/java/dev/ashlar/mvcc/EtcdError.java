@@ -25,6 +25,9 @@ public enum EtcdError {
     LEADER_UNREACHABLE(
             Code.UNAVAILABLE,
             "ashlar: this store cannot reach a leader; nothing was changed. Try again, or ask another store"),
+    STARTING(
+            Code.UNAVAILABLE,
+            "ashlar: this store is still starting, and waits for its declared keyspaces; nothing was changed. Try again"),
     DEADLINE_EXCEEDED(Code.DEADLINE_EXCEEDED, "context deadline exceeded"),
     CANCELED(Code.CANCELED, "context canceled"),
     TIMEOUT(Code.UNAVAILABLE, "etcdserver: request timed out"),

@@ -29,6 +29,7 @@ import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.raft.wire.Entry;
 import dev.ashlar.store.api.KeyspaceDirectory;
 import dev.ashlar.store.api.StoreAdmission;
+import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.etcd.local.HostNames;
 import dev.ashlar.store.etcd.local.LocalKeyspaces;
@@ -57,6 +58,7 @@ public class EtcdBackends implements Backends, KeyspaceDirectory {
     private final Map<Integer, EtcdBackend> backends = new ConcurrentHashMap<>();
     private final Load load;
     private final StoreAdmission admission;
+    private final StoreStart storeStart;
     private final AtomicBoolean isStarted = new AtomicBoolean();
     /** Names and numbers of the keyspaces as the leader has told them last, for a store without a settled replica. */
     private volatile Map<String, Integer> told = Map.of();
@@ -72,9 +74,11 @@ public class EtcdBackends implements Backends, KeyspaceDirectory {
             Permissions permissions,
             HostNames hosts,
             StoreMemory memory,
-            StoreAdmission admission) {
+            StoreAdmission admission,
+            StoreStart storeStart) {
         this.load = EtcdLoad.ofStore(memory.budget(), admission.limits());
         this.admission = admission;
+        this.storeStart = storeStart;
         this.vertx = vertx;
         this.leader = leader;
         this.local = local;
@@ -148,12 +152,17 @@ public class EtcdBackends implements Backends, KeyspaceDirectory {
     }
 
     private Future<Backend> named(String name, Caller caller) {
+        // Read before the lookup, since the keyspace may be created between the lookup and its response.
+        boolean mayBeCreated = storeStart.awaitsKeyspaces();
         return number(name).transform(found -> {
             if (found.succeeded()) {
                 return Future.succeededFuture(backendOf(found.result(), name));
             }
             boolean isMissing =
                     found.cause() instanceof EtcdException refused && refused.error() == EtcdError.NO_KEYSPACE;
+            if (isMissing && mayBeCreated) {
+                return Future.failedFuture(EtcdError.STARTING.exception());
+            }
             return Future.failedFuture(
                     isMissing
                             ? EtcdError.NO_KEYSPACE.exception(HostNames.seenIn(caller.url())

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("faults")
 class NewClusterTest {
     private static final int DEV_PORT_OFFSET = 5_300;
+    private static final int GRPC_NOT_FOUND = 5;
+    private static final int GRPC_UNAVAILABLE = 14;
 
     private record Seen(boolean wasReady, int status) {}
 
@@ -36,12 +39,16 @@ class NewClusterTest {
         Files.writeString(declared.resolve("app"), "64MiB");
         Files.writeString(declared.resolve("invalid"), "much");
         CompletableFuture<Set<Seen>> seen = new CompletableFuture<>();
+        CompletableFuture<Set<String>> refusalsOfEtcd = new CompletableFuture<>();
         Settings settings = (name, environment) -> {
+            Settings.ETCD.apply(name, environment);
             if (name.equals("store-0")) {
                 environment.put("ASHLAR_KEYSPACES_DIR", declared.toString());
                 Http health = new Http("http://127.0.0.1:" + environment.get("QUARKUS_MANAGEMENT_PORT"), "");
                 Http api = new Http("http://127.0.0.1:" + environment.get("QUARKUS_HTTP_PORT"), "");
                 var unused = seen.completeAsync(() -> readUntilReady(health, api), Thread::startVirtualThread);
+                int etcdPort = Integer.parseInt(environment.get("ASHLAR_ETCD_PORT"));
+                var unusedToo = refusalsOfEtcd.completeAsync(() -> finalRefusals(etcdPort), Thread::startVirtualThread);
             }
         };
 
@@ -49,11 +56,16 @@ class NewClusterTest {
             assertThat(seen.get())
                     .contains(new Seen(true, 404))
                     .isSubsetOf(new Seen(false, 503), new Seen(false, 404), new Seen(true, 404));
+            assertThat(refusalsOfEtcd.get()).isEmpty();
             assertThat(cluster.stores().getFirst().logContains("not all declared keyspaces"))
                     .isFalse();
             new Http(cluster.stores().getFirst().ports().url(), "")
                     .send("GET", "/v1/keyspaces/invalid/kv/a", "")
                     .is(409);
+            assertThat(range(cluster.stores().getFirst().etcdPort(), "invalid")
+                            .path("code")
+                            .asInt())
+                    .isEqualTo(GRPC_NOT_FOUND);
         }
     }
 
@@ -83,6 +95,27 @@ class NewClusterTest {
                 dev.destroyForcibly().waitFor();
             }
         }
+    }
+
+    /** Reads through etcd's port until it serves, and returns the errors that etcd's clients do not retry. */
+    private static Set<String> finalRefusals(int port) {
+        Set<String> refusals = new LinkedHashSet<>();
+        Awaitility.await("etcd's port to serve the keyspace")
+                .atMost(LocalCluster.WAIT_MAX)
+                .pollInterval(Duration.ofMillis(20))
+                .ignoreException(UncheckedIOException.class)
+                .until(() -> {
+                    JsonNode response = range(port, "app");
+                    if (response.has("code") && response.path("code").asInt() != GRPC_UNAVAILABLE) {
+                        refusals.add(response.toString());
+                    }
+                    return response.has("header");
+                });
+        return refusals;
+    }
+
+    private static JsonNode range(int port, String keyspace) {
+        return new HostClient(keyspace + ".ashlar").call(port, "kv/range", "{\"key\":\"YQ==\"}");
     }
 
     private static Set<Seen> readUntilReady(Http health, Http api) {
