@@ -50,13 +50,10 @@ final class OneSocket implements Transport {
             Socket socket = tls ? secured(plain, endpoint.getHost(), port, endNanos) : plain;
             Writing writing = new Writing(socket.getOutputStream(), request);
             writing.start();
-            Answer answer = writing.answered(
+            // Only the plain socket is closed. The server closes first, and the alerts that end TLS would then meet a
+            // broken pipe, which terminates `kubectl port-forward`.
+            return writing.answered(
                     new AnswerReader(new BufferedInputStream(new Timed(socket, endNanos), 1 << 14)), endpoint, call);
-            if (!writing.isAlive()) {
-                // The goodbye of TLS, which would wait for what is being written.
-                socket.close();
-            }
-            return answer;
         } catch (SocketTimeoutException late) {
             throw new HttpTimeoutException("no response in time");
         }

@@ -8,17 +8,25 @@ import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -140,6 +148,50 @@ class OneSocketTest {
         staysOpen = !closes;
 
         assertThat(send(longer()).status()).isEqualTo(401);
+    }
+
+    /** Regression: the alerts of TLS reached a server that had closed, which ended {@code kubectl port-forward}. */
+    @Test
+    void nothingIsSentAfterARequestOverTls(@TempDir Path directory) throws Exception {
+        SSLContext tls = selfSigned(directory.resolve("keys.p12"));
+        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            FutureTask<Integer> nextByte = new FutureTask<>(() -> {
+                try (Socket plain = listener.accept()) {
+                    Socket secured = tls.getSocketFactory().createSocket(plain, null, false);
+                    assertThat(secured.getInputStream().read(new byte[4096])).isPositive();
+                    secured.getOutputStream()
+                            .write("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+                    return plain.getInputStream().read();
+                }
+            });
+            Thread.ofVirtual().start(nextByte);
+            URI uri = URI.create("https://127.0.0.1:" + listener.getLocalPort());
+            Duration limit = Duration.ofSeconds(60);
+
+            Answer response = new OneSocket(new Connection(List.of(uri), Optional.empty(), Optional.of(tls), limit))
+                    .send(uri, Call.get("/"), limit);
+
+            assertThat(response.status()).isEqualTo(200);
+            assertThat(nextByte.get()).isEqualTo(-1);
+        }
+    }
+
+    /** A context that has a new certificate for 127.0.0.1, and trusts it. */
+    private static SSLContext selfSigned(Path file) throws Exception {
+        String password = "password";
+        List<String> command = new ArrayList<>(
+                List.of(System.getProperty("java.home") + "/bin/keytool", "-keystore", file.toString()));
+        String options = "-genkeypair -keyalg EC -dname CN=test -ext san=ip:127.0.0.1 -storepass " + password;
+        command.addAll(List.of(options.split(" ")));
+        assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
+        KeyStore store = KeyStore.getInstance(file.toFile(), password.toCharArray());
+        KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
+        keys.init(store, password.toCharArray());
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(store);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+        return context;
     }
 
     /** More than the buffers of both ends hold. */
