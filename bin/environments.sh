@@ -427,5 +427,5 @@ warn_before_restore() {
   [ -z "$why" ] || say "warning: delete no claim for a restore yet: $why"
   size=$(yaml_first "$tree/environments/automatic/store/automatic.yaml" ashlar.dev/disk-size)
   [ -z "$size" ] ||
-    say "warning: recovery does not grow new claims to $size. Before a restore, see docs/operations/install.md#disks"
+    say "warning: recovery does not grow new claims to $size. Before a restore, see docs/operations/environments.md#disks"
 }
