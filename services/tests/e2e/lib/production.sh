@@ -53,7 +53,7 @@ make_overlay() { # COMPONENT...
 write_overlay() {
   make_overlay tls s3 archiver
   edit kustomization.yaml 's|^configMapGenerator:|&\n  - {name: settings, literals: [ASHLAR_ELECTION_MS=1500]}|'
-  edit settings.yaml 's|env: \[\].*|envFrom: [{configMapRef: {name: settings}}]|'
+  edit settings.yaml '1,/^---/s|env: \[\].*|envFrom: [{configMapRef: {name: settings}}]|'
   edit pods.yaml 's|labels: {}|labels: {team: storage}|'
   kustomize_edit add label --without-selector app.kubernetes.io/part-of:ashlar team:storage
 }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static dev.ashlar.acceptance.commits.Programs.ROOT;
@@ -99,6 +100,19 @@ class OverlayToolsTest {
         user.replace("kv/kustomization.yaml", "  - {path: pods.yaml", "# ");
 
         assertThat(user.render("kv")).isEqualTo(with);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 128Mi", "'', 384Mi"})
+    void onlyNativeCoordinatorsRequestLessMemory(String isNative, String request) throws Exception {
+        user.run("NATIVE=" + isNative + " " + MAKE + "r.example");
+
+        Rendering cluster = user.render("kv");
+
+        String path = "/spec/template/spec/containers/0/resources/requests/memory";
+        assertThat(cluster.only("StatefulSet/coordinator").at(path).asText()).isEqualTo(request);
+        assertThat(cluster.only(STORES).at(path).asText()).isEqualTo("384Mi");
+        assertThat(user.file("kv/settings.yaml")).content().contains("memory: " + request);
     }
 
     /** Applies the expressions as Renovate's manager for them does. */

@@ -33,7 +33,7 @@ class ProductionTest {
     @Test
     void theGuideInstallsFromAnotherRepositoryInEightCommands() throws Exception {
         String guide = Files.readString(Programs.ROOT.resolve("docs/operations/install.md"));
-        List<String> commands = guide.substring(guide.indexOf("    $ASHLAR/"))
+        List<String> commands = guide.substring(guide.indexOf("    NATIVE=1 $ASHLAR/"))
                 .lines()
                 .takeWhile(line -> !line.isEmpty())
                 .toList();
@@ -105,7 +105,7 @@ class ProductionTest {
                 prometheusNamespace=metrics
                 """);
         user.replace(
-                FOLDER + "/settings.yaml", "containers:\n", "containers:\n        - {name: proxy, image: proxy}\n");
+                FOLDER + "/settings.yaml", "- name: store", "- {name: proxy, image: proxy}\n        - name: store");
 
         Rendering forward = with(components);
         Rendering backward = with(components.reversed());
