@@ -4,9 +4,7 @@ in_production || return 0
 stage_begin
 writers_clean
 before=$(claim_uids)
-ka patch "applications.argoproj.io/$namespace" --type merge \
-  -p '{"metadata": {"finalizers": ["resources-finalizer.argocd.argoproj.io"]}}' > /dev/null
-ka delete "applications.argoproj.io/$namespace" --timeout=700s > /dev/null
+delete_with_objects "$namespace"
 eventually 120 "all pods are gone" no_pods
 [ "$(claim_uids)" = "$before" ] || die "claims were deleted; these are left: $(kn get pvc -o name)"
 apply_bootstrap

@@ -3,10 +3,7 @@
 in_production || return 0
 stage_begin
 node=$(pod_field store-2 '{.spec.nodeName}') uid=$(pod_field store-2 '{.metadata.uid}')
-cordon "$node"
-k drain "$node" --ignore-daemonsets --delete-emptydir-data --pod-selector=app.kubernetes.io/part-of=ashlar --timeout=400s \
-  > "$work/drain" 2>&1 || die "the drain of $node has failed: $(tail -3 "$work/drain")"
-uncordon "$node"
+drain_and_uncordon "$node"
 eventually 240 "store-2 is back" pod_replaced store-2 "$uid"
 eventually 240 "all stores serve" stores_serve "$(current_version store)"
 becomes_healthy

@@ -20,6 +20,7 @@ argocd_cli app sync "$namespace" --force --async > /dev/null
 eventually 120 "the StatefulSet is replaced" is_replaced
 automatic_sync true
 becomes_healthy
+rollout_ends ^complete
 
 [ "$(claim_uids)" = "$before" ] || die "a claim was replaced"
 writers_lose_nothing

@@ -86,9 +86,22 @@ withdraw_bad_tag() {
   becomes_healthy
 }
 
+drain_and_uncordon() { # NODE
+  cordon "$1"
+  k drain "$1" --ignore-daemonsets --delete-emptydir-data --pod-selector=app.kubernetes.io/part-of=ashlar --timeout=400s \
+    > "$work/drain" 2>&1 || die "the drain of $1 has failed: $(tail -3 "$work/drain")"
+  uncordon "$1"
+}
+
 # For drills that use Argo CD's command line, or a feature of the test cluster.
 on_test_cluster() { [[ -n $own_cluster && -n $own_argocd ]] || { not_run "it needs the cluster and Argo CD of TEST_TOOLS"; return 1; }; }
 argocd_cli() { "$TEST_TOOLS/argocd/argocd" cli "$@"; }
+
+delete_with_objects() { # APPLICATION
+  ka patch "applications.argoproj.io/$1" --type merge \
+    -p '{"metadata": {"finalizers": ["resources-finalizer.argocd.argoproj.io"]}}' > /dev/null
+  ka delete "applications.argoproj.io/$1" --timeout=700s > /dev/null
+}
 
 apply_bootstrap() { k apply --server-side --force-conflicts -k "$(overlay_file bootstrap)" > /dev/null; }
 claim_uids() { kn get pvc -o 'jsonpath={.items[*].metadata.uid}'; }
