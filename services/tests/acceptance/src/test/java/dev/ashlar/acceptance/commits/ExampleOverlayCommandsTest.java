@@ -1,0 +1,98 @@
+package dev.ashlar.acceptance.commits;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The commands on the overlays {@code rolling}, {@code partitioned} and {@code recovery}, filled in by their READMEs. */
+class ExampleOverlayCommandsTest {
+    private static final String STORES = "StatefulSet/store";
+
+    private Installation user;
+    private String folder;
+
+    @BeforeEach
+    void fork(@TempDir Path directory) throws Exception {
+        user = Installation.create(directory);
+    }
+
+    @Test
+    void rollingReleasesToAllStoresAndKeepsItsStrategyThroughAStop() throws Exception {
+        deploy("rolling");
+
+        run("bin/rollout release 2 && bin/rollout release 3");
+        assertThat(user.running(folder, STORES)).isEqualTo("3 x3 partition 0");
+        // Without a cluster, only a rollout that needs no verdict can be rolled back.
+        run("FORCE=0 bin/rollout rollback && bin/rollout switch stopped && bin/rollout switch recovery");
+        assertThat(user.running(folder, STORES)).isEqualTo("2 x3 partition 0");
+        assertThat(run("bin/rollout switch rolling && bin/rollout status")).contains("rolling: store 2");
+        run("bin/rollout switch automatic");
+        assertThat(user.running(folder, STORES)).isEqualTo("2 x3 partition 1000000");
+    }
+
+    @Test
+    void partitionedReleasesPodByPod() throws Exception {
+        deploy("partitioned");
+
+        run("bin/rollout release 2");
+        assertThat(user.running(folder, STORES)).isEqualTo("2 x3 partition 2");
+        run("bin/rollout promote");
+        assertThat(user.running(folder, STORES)).isEqualTo("2 x3 partition 1");
+        run("bin/rollout rollback && bin/rollout scale 5");
+        assertThat(user.running(folder, STORES)).isEqualTo(Programs.VERSION + " x5 partition 0");
+    }
+
+    @Test
+    void recoveryRestoresTheNamedFileAndEndsAsProduction() throws Exception {
+        deploy("recovery");
+        assertThat(user.render(folder).only("Job").findValue("args"))
+                .map(JsonNode::asText)
+                .containsExactly("restore", "/backup/FILE");
+
+        run("bin/rollout switch automatic && bin/rollout scale 5");
+
+        assertThat(user.running(folder, STORES)).isEqualTo("1.2.0 x5 partition 1000000");
+        assertThat(user.render(folder).objects()).map(Rendering::id).doesNotContain("Job/restore");
+    }
+
+    @Test
+    void aFurtherClusterGetsEitherTheOverlayOrTheEnvironmentOfAFolder() throws Exception {
+        deploy("rolling");
+        assertThat(run("! gitops/production/make-overlay $OVERLAY r")).contains("OVERLAY=" + folder + " copies it");
+
+        run("bin/cluster staging && OVERLAY= bin/cluster older");
+
+        assertThat(user.run("cd gitops/overlays/staging && echo *"))
+                .isEqualTo("bootstrap kustomization.yaml parameters.env pods.yaml settings.yaml");
+        assertThat(user.running("gitops/overlays/staging", STORES)).isEqualTo(Programs.VERSION + " x3 partition 0");
+        assertThat(user.run("cd clusters/older/overlays && echo */*").split(" "))
+                .contains("rolling/store", "partitioned/store", "recovery/store")
+                .allMatch(path -> path.matches(".*/(store|coordinator)"));
+    }
+
+    /** Runs the lines of the README that fill in the overlay and push it. */
+    private void deploy(String name) throws Exception {
+        folder = "gitops/overlays/" + name;
+        user.run(Files.readAllLines(user.file(folder + "/README.md")).stream()
+                .filter(line -> line.matches(" {4}(export|echo|git|.*/make-overlay) .*"))
+                .collect(Collectors.joining("\n", "set -e; git config push.default current\n", "")));
+
+        assertThat(user.git("diff", "--name-only", "HEAD~", "origin/main").lines())
+                .isNotEmpty()
+                .allMatch(file -> file.startsWith(folder + "/"));
+        assertThat(user.render(folder + "/bootstrap").only("Application").at("/spec/source"))
+                .map(JsonNode::asText)
+                .containsExactly(folder, "../origin.git", "main");
+    }
+
+    private String run(String line) throws Exception {
+        return user.run("export OVERLAY=" + folder + "; " + line);
+    }
+}
