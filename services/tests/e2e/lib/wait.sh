@@ -20,7 +20,8 @@ app_state() { # APP
 app_at() { # APP COMMIT
   local state
   state=$(app_state "$1")
-  [ "$state" = "Synced Healthy $2 Succeeded" ] || { echo "$1: $state, wanted $2"; return 1; }
+  # A new Application whose objects exist already never syncs.
+  [ "${state%Succeeded}" = "Synced Healthy $2 " ] || { echo "$1: $state, wanted $2"; return 1; }
 }
 
 # An application is Synced and Healthy at the newest commit of the deployed repository.
