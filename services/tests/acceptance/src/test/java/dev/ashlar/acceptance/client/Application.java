@@ -81,16 +81,20 @@ public final class Application implements AutoCloseable {
         });
     }
 
-    /** Waits until every recipe reports a failure that mentions this code. The cache must keep its view. */
-    void awaitFailure(String code) {
-        eventually("the recipes to report " + code, () -> {
-            assertThat(failures()).hasSize(3).allSatisfy(failure -> assertThat(failure)
-                    .hasMessageContaining(code));
+    /** Waits until every recipe reports a refused token, which stores also throttle. The cache must keep its view. */
+    void awaitRefusal() {
+        eventually("the recipes to report a refused token", () -> {
+            assertThat(failures()).hasSize(3).allMatch(Application::isRefusal);
             assertThat(election.isLeader()).isFalse();
             assertThat(registration.isRegistered()).isFalse();
         });
         assertThat(cache.state()).isEqualTo(PrefixCache.State.STALE);
         assertThat(cache.view()).isNotEmpty();
+    }
+
+    private static boolean isRefusal(RuntimeException failure) {
+        String message = String.valueOf(failure.getMessage());
+        return message.contains("unauthenticated") || message.contains("too many invalid tokens");
     }
 
     private List<RuntimeException> failures() {

@@ -58,7 +58,7 @@ class RecipesRecoveryTest {
     @Test
     void theRecipesReturnWhenTheirTokenFileFollowsARotation() throws Exception {
         Map<String, String> rotated = secrets.rotate("app", "team");
-        applications.forEach(application -> application.awaitFailure("unauthenticated"));
+        applications.forEach(Application::awaitRefusal);
 
         writeTokenFiles(rotated);
 
