@@ -104,6 +104,7 @@ record Installation(Path folder) {
     private Ended attempt(String line) throws Exception {
         Map<String, String> environment = new HashMap<>(Map.of("WAIT", "0", "FORCE", "1", "KUBECTL", "false"));
         environment.put("BASH_FUNC_curl%%", "() { return 7; }"); // no registry responds
+        environment.putAll(Rendering.GO_RUNTIME); // a switch renders four overlays
         return Programs.run(folder, environment, "bash", "-c", line);
     }
 

@@ -17,6 +17,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 public record Rendering(List<JsonNode> objects) {
     private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
 
+    /** A rendering is over in less than a second, and Go's garbage collector would take a quarter of that. */
+    static final Map<String, String> GO_RUNTIME = Map.of("GOGC", "off", "GOMAXPROCS", "1");
+
     public static Rendering kustomize(Path overlay) throws Exception {
         Programs.require("kubectl");
         return of(List.of("kubectl", "kustomize", overlay.toString()));
@@ -24,7 +27,9 @@ public record Rendering(List<JsonNode> objects) {
 
     /** Runs a program that prints manifests. */
     public static Rendering of(List<String> command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command).start();
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().putAll(GO_RUNTIME);
+        Process process = builder.start();
         byte[] printed = process.getInputStream().readAllBytes();
         String errors = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(errors).isZero();
