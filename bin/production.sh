@@ -80,12 +80,17 @@ warn_of_missing_backup() { uses s3 || say "warning: backups stay in the cluster,
 
 # Edits
 
+# No Application follows such a folder, and a wait that compares no images would succeed for another installation.
+refuse_template() {
+  ! is_before_installation HEAD ||
+    die "$production is not filled in, so nothing was changed. Run make-overlay first, or correct or unset OVERLAY"
+}
 refuse_edits() { :; } # the overlay states its version in every environment
 set_version() {
   [ -z "$(entry_value images digest)" ] || die "$list pins $service by a digest, which overrides any tag: edit both by hand; nothing was changed"
   [[ $1 =~ ^[A-Za-z0-9_.:@-]+$ ]] && set_entry_value images newTag "'$1'" && version=$1
 }
-set_replicas() { set_entry_value replicas count "$1" && replicas=$1; }
+set_replicas() { refuse_template && set_entry_value replicas count "$1" && replicas=$1; }
 set_partition() { [ -z "$rollout_file" ] || { set_parameter partition "$1" && partition=$1; }; }
 restore_version() { set_version "$(image_at "$1" | sed 's|.*/||; s|^[^:]*:||')"; }
 
@@ -141,6 +146,9 @@ switch() { # ENVIRONMENT
   [[ $to =~ ^(automatic|rolling|partitioned|stopped|recovery)$ ]] ||
     die "no environment '$to': $make switch TO=... takes one of: automatic rolling partitioned stopped recovery"
   begin "${recovery_files[@]}"
+  refuse_template
+  [[ $to != rolling || ! $base =~ [?\&]ref=v?0\.[0-5]\. ]] ||
+    die "the component rolling needs the manifests of 0.6.0, so nothing was changed. Raise every ?ref= in $list first"
   at=$(parameter partition)
   if uses partition; then
     [[ ${at:-0} == 0 || $to == stopped || $to == "$environment" ]] ||

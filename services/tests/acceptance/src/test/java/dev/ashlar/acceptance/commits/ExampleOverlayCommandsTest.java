@@ -77,6 +77,24 @@ class ExampleOverlayCommandsTest {
                 .allMatch(path -> path.matches(".*/(store|coordinator)"));
     }
 
+    @Test
+    void anOverlayThatIsNotFilledInIsNeitherScaledNorStopped() throws Exception {
+        for (String verb : new String[] {"scale 5", "switch stopped"}) {
+            assertThat(user.refused("OVERLAY=gitops/overlays/rolling bin/rollout " + verb))
+                    .contains("is not filled in");
+        }
+    }
+
+    @Test
+    void aBaseWithoutTheComponentRollingCannotSwitchToIt() throws Exception {
+        deploy("partitioned");
+        user.replace(folder + "/kustomization.yaml", "production/base", "production/base?ref=v0.5.0");
+        user.push();
+
+        assertThat(user.refused("OVERLAY=" + folder + " bin/rollout switch rolling"))
+                .contains("needs the manifests of 0.6.0");
+    }
+
     /** Runs the lines of the README that fill in the overlay and push it. */
     private void deploy(String name) throws Exception {
         folder = "gitops/overlays/" + name;
