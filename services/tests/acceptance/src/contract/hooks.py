@@ -25,7 +25,7 @@ BEYOND_SCHEMAS = [
     ("put|delete", r"with an Idempotency-Key a write takes one condition"),
     # schemathesis writes values of its own into headers, whatever their pattern.
     ("get|head|put|delete", r"If-(None-)?Match must be ETags"),
-    ("put|delete|transaction|batch", r"Ashlar-Fencing must be"),
+    ("put|delete|transaction|batch|lock|unlock", r"Ashlar-Fencing must be"),
     ("put|delete|transaction|batch|deleteRange", r"Idempotency-Key (must have 1 to 128 bytes|was used for another)"),
     # To a JSON schema 1.0 is an integer.
     ("transaction|batch", r"must be a whole number"),
