@@ -1,4 +1,4 @@
-# One push of version.yaml: the stores restart one after the other, highest ordinal first, and no request fails.
+# One push of a tag: the stores restart one after the other, highest ordinal first, and no request fails.
 client_up
 old=$(current_version store)
 next_version

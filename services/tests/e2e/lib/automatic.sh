@@ -34,7 +34,9 @@ install_tokens() {
   feed_client 'cat > /tmp/curlrc' <<< "header = \"Authorization: Bearer $admin_token\""
 }
 
-needs_automatic() { [ "$ENVIRONMENT" = automatic ] || die "run this drill with ENVIRONMENT=automatic"; }
+needs_automatic() {
+  [[ $ENVIRONMENT =~ ^(automatic|production|overlays/production)$ ]] || die "run this drill with ENVIRONMENT=overlays/production or automatic"
+}
 
 set_field() { kn get statefulset store -o "jsonpath=$1"; }
 

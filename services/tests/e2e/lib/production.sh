@@ -1,16 +1,16 @@
-# shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run
+# shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run and ../demo
 # ENVIRONMENT=production: the installation of docs/operations/install.md, in a repository of its own and in another
 # namespace, with TLS, S3 and the archiver. As in a company, it has labels, the namespace enforces `restricted`, and
-# `kustomize edit` rewrites its file. These functions replace those that know the files of the environments.
+# `kustomize edit` rewrites its file.
 # On a cluster of your own, BASE_URL and BASE_REF name Ashlar's repository, and Argo CD needs the health check.
 
 namespace=kv service_scheme=https
 
-overlay_file() { echo "$(deployed)/$namespace/$1"; }
-edit() { # FILE SED-SCRIPT: of the overlay, not yet committed
-  sed -i "$2" "$(overlay_file "$1")"
-}
-kustomize_edit() { # ARGUMENT...: likewise
+# shellcheck source=/dev/null
+. services/tests/e2e/lib/overlay.sh
+
+overlay_folder() { echo "$namespace"; }
+kustomize_edit() { # ARGUMENT...: in the overlay, not yet committed
   local program=(kustomize)
   command -v kustomize > /dev/null || program=("$(realpath "$TEST_TOOLS/argocd/argocd")" kustomize)
   (cd "$(overlay_file .)" && "${program[@]}" edit "$@")
@@ -25,9 +25,7 @@ component_off() { edit kustomization.yaml "\|^ *- .*/$1?|d"; } # Kustomize has n
 
 set_version() { kustomize_edit set image "ashlar/$1=$REGISTRY/ashlar/$1:$2"; }
 current_version() { sed -n "\|^- name: ashlar/$1\$|,/newTag/s|^  newTag: ||p" "$(overlay_file kustomization.yaml)" | tr -d "\"'"; }
-rollout_setting() { edit settings.yaml "/rollout-$1:/d; s|^  annotations:|&\n    ashlar.dev/rollout-$1: '$2'|"; }
-rollout() { (cd "$(deployed)" && ENVIRONMENT='' OVERLAY=$namespace "$repository/bin/rollout" "$@") 2>&1; }
-application_of() { echo "$namespace"; }
+move_to() { rollout switch "${1/production/automatic}"; } # NAME: of an overlay, whose component this folder takes
 
 # Publishes the manifests of this checkout as the remote base.
 publish_base() {

@@ -34,7 +34,7 @@ Y
   GIT_URL=git://$(k -n $repository_namespace get service git -o 'jsonpath={.spec.clusterIP}')/demo.git
   GIT_PUSH_URL=$repository_namespace:/git/demo.git
   GIT_SSH_COMMAND=$(printf %q "$repository/services/tests/e2e/lib/git-transport")
-  export GIT_SSH_COMMAND GIT_SSH_VARIANT=simple
+  export GIT_SSH_COMMAND GIT_SSH_VARIANT=simple DEMO_APPLICATION=$namespace
 }
 
 # Argo CD's own image has git.

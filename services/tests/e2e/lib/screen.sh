@@ -18,13 +18,15 @@ view_up() {
   forward_coordinator &
   forwarder=$!
   eventually 120 "a port of the coordinators is forwarded" forwarded_port
-  say "the dashboard: http://localhost:$(forwarded_port)/#/live"
-  "${ASHLAR:-bin/ashlar}" -e "http://127.0.0.1:$(forwarded_port)" status --watch > >(
+  say "the dashboard: $(view_url)/#/live, with the token $admin_token"
+  [ "${service_scheme:-}" != https ] || local -x ASHLAR_CA_FILE=$work/tls/ca.crt
+  ASHLAR_TOKEN=$admin_token "${ASHLAR:-bin/ashlar}" -e "$(view_url)" status --watch > >(
     while IFS= read -r line; do echo "$FRAME$line"; done
   ) &
   viewer=$!
 }
 
+view_url() { echo "${service_scheme:-http}://127.0.0.1:$(forwarded_port)"; }
 view_runs() { kill -0 "$viewer" 2> /dev/null; }
 
 screen_down() {

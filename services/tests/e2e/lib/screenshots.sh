@@ -1,37 +1,25 @@
 # shellcheck shell=bash disable=SC2154 # sourced by ../demo
 # With PICTURES=FOLDER, saves the terminal (demo.svg) and the dashboard (dashboard.png) while act 2 pauses at partition 1.
 
-photographer=''
-
-screenshots_start() {
-  [ -n "${PICTURES:-}" ] || return 0
+screenshots_take() {
   mkdir -p "$PICTURES"
-  SOAK=${SOAK:-40} # the pause has to outlast the start of a browser
-  screenshots_take "http://127.0.0.1:$(forwarded_port)" &
-  photographer=$!
-}
-
-screenshots_stop() { [ -z "$photographer" ] || [ -f "$work/photographed" ] || kill "$photographer" 2> /dev/null; }
-
-screenshots_check() { [ -z "$photographer" ] || [ -f "$work/photographed" ] || die "the pictures were not saved"; }
-
-screenshots_take() { # URL of a coordinator
-  until [[ $(curl -s -m 5 --noproxy 127.0.0.1 "$1/v1/cluster") == *'paused at partition 1'* ]]; do sleep 1; done
+  eventually 120 "the view shows the pause" view_shows 'paused at partition 1'
   sleep 12 # rates and latencies are of the last 10 s
   {
     git -C "$(deployed)" log -1 --color=always --format='$ git log -1%n%C(yellow)%h %s%Creset%n%w(0,4,4)%+b' | grep -v 'Rollout: ' | sed 's/ *$//' | cat -s
     echo '$ ashlar status --watch'
     # The command uses colours only on a terminal.
-    TERM=xterm NO_COLOR='' script -qec "${ASHLAR:-bin/ashlar} -e $1 status --watch --frames 1" /dev/null < /dev/null
+    TERM=xterm NO_COLOR='' script -qec "${ASHLAR:-bin/ashlar} -e $(view_url) status --watch --frames 1" /dev/null < /dev/null
   } | terminal_svg > "$work/demo.svg"
   timeout 120 "${CHROMIUM:-chromium}" --headless=new --no-sandbox --disable-gpu --disable-dev-shm-usage --hide-scrollbars \
     --disable-background-networking --no-proxy-server --host-resolver-rules='MAP * ~NOTFOUND , EXCLUDE 127.0.0.1' \
     --user-data-dir="$work/browser" --window-size=1200,935 --virtual-time-budget=1500 \
-    --screenshot="$work/dashboard.png" "$1/#/live" > "$work/browser.log" 2>&1 || die "Chromium has failed: $(tail -3 "$work/browser.log")"
+    --screenshot="$work/dashboard.png" "$(view_url)/#/live" > "$work/browser.log" 2>&1 || die "Chromium has failed: $(tail -3 "$work/browser.log")"
   cp "$work/demo.svg" "$work/dashboard.png" "$PICTURES"
-  touch "$work/photographed"
   say "saved demo.svg and dashboard.png in $PICTURES"
 }
+
+view_shows() { [[ $(cluster_view) == *"$1"* ]]; }
 
 # Draws text with ANSI colours. Each run of words gets its position and width, so columns line up in any font.
 terminal_svg() {

@@ -87,8 +87,7 @@ context_up() { # CONTEXT
 }
 
 context_down() {
-  ka delete applications.argoproj.io ashlar coordinator store --ignore-not-found
-  ka delete appprojects.argoproj.io ashlar ashlar-root --ignore-not-found
+  ka delete applications.argoproj.io,appprojects.argoproj.io ashlar --ignore-not-found
   kn delete statefulsets --all --cascade=foreground
   k delete namespace "$namespace" "$client_namespace" "$repository_namespace" --ignore-not-found
 }

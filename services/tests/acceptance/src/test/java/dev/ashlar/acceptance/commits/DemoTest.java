@@ -44,6 +44,7 @@ class DemoTest {
               "kind load image-archive --name ashlar-demo $5") cat "$5" >> "$work/loaded" ;;
               'kubectl version --client') echo 'Client Version: v1.34.3' ;;
               'kubectl version -o json') printf '"serverVersion": {\\n"gitVersion": "%s"\\n' "${SERVER:-v1.34.3}" ;;
+              kubectl*comparedTo*) sed -n 's|.* apply .*/deployed/\\(.*\\)/bootstrap|\\1|p' "$work/calls" | tail -n 1 ;;
               kubectl*) [ "$KUBECONFIG" = "$work/kubeconfig" ] ;;
               mvn*image.build=true*executable-name=docker)
                 printf "registry.example/ashlar/%s:$TAG\\n" store coordinator > "$work/images.known" ;;
@@ -53,7 +54,8 @@ class DemoTest {
 
     private static final String LIBRARY = """
             set -euo pipefail
-            for part in report environment gitops client picture repository stage screenshots; do
+            ENVIRONMENT=overlays/rolling
+            for part in report environment gitops wait client picture automatic examples repository stage screenshots; do
               . services/tests/e2e/lib/$part.sh
             done
             """;
@@ -113,11 +115,29 @@ class DemoTest {
                 .map(image -> image.replace("registry.example/ashlar/", ""))
                 .containsExactly("store:1.2.0", "coordinator:1.2.0", "store:1.2.1", "store:1.2.2");
         assertThat(work.resolve("calls")).content().contains("argocd delete networkpolicies", "kind delete cluster");
-        for (String service : List.of("store", "coordinator")) {
-            assertThat(Programs.ok(work, "kubectl", "kustomize", "deployed/gitops/overlays/current/" + service))
-                    .contains("kind: StatefulSet")
-                    .doesNotContain("kind: NetworkPolicy");
-        }
+        assertThat(Programs.ok(work, "kubectl", "kustomize", "deployed/gitops/overlays/recovery"))
+                .contains("kind: StatefulSet")
+                .doesNotContain("kind: NetworkPolicy");
+    }
+
+    @Test
+    void aMoveToAnotherOverlayChangesNoObjectButTheApplication() throws Exception {
+        Ended ended = run(LIBRARY + """
+                export KUBECONFIG=$work/kubeconfig
+                REGISTRY=registry.example GIT_URL=git://git.example/demo.git GIT_PUSH_URL=$work/origin.git CLIENT_IMAGE=curl
+                git init -q --bare "$GIT_PUSH_URL"
+                deploy_up
+                set_version store 2; set_version coordinator 3; set_replicas store 5; set_replicas coordinator 1
+                push Edit
+                move_to partitioned
+                git -C "$(deployed)" diff --exit-code origin/main
+                """);
+
+        assertThat(ended.code()).as(ended.text()).isZero();
+        Path overlays = work.resolve("deployed/gitops/overlays");
+        Rendering moved = Rendering.kustomize(overlays.resolve("partitioned"));
+        assertThat(moved).isEqualTo(Rendering.kustomize(overlays.resolve("rolling")));
+        assertThat(moved.only("StatefulSet/store").toString()).contains("ashlar/store:2", "\"replicas\":5");
     }
 
     @ParameterizedTest

@@ -84,7 +84,6 @@ class CiCoverageTest {
     void noDrillRunsInTwoParts() throws Exception {
         List<String> drills = drillsOfParts();
         drills.removeAll(List.of("first-sync", "upgrade")); // every part deploys, and upgrade has several releases
-        List.of("life-good-tag", "life-bad-tag").forEach(drills::remove); // the gate repeats these stages of k8s-life
 
         assertThat(drills).doesNotHaveDuplicates();
     }

@@ -1,0 +1,57 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run and ../demo
+# ENVIRONMENT=overlays/NAME: a fork with the four overlays of gitops/README.md, and one Application that follows one of
+# them. It is installed as their READMEs say.
+
+# shellcheck source=/dev/null
+. services/tests/e2e/lib/overlay.sh
+
+overlay_folder() { echo "gitops/$ENVIRONMENT"; }
+set_version() { edit kustomization.yaml "\|{name: ashlar/$1,|s|newTag: '.*'|newTag: '$2'|"; }
+current_version() { sed -n "s|.*{name: ashlar/$1,.*newTag: '\(.*\)'.*|\1|p" "$(overlay_file kustomization.yaml)"; }
+set_replicas() { edit kustomization.yaml "s|{name: $1, count: [0-9]*|{name: $1, count: $2|"; }
+current_replicas() { sed -n "s|.*{name: $1, count: \([0-9]*\).*|\1|p" "$(overlay_file kustomization.yaml)"; }
+
+fill_in() { # NAME
+  local ENVIRONMENT=overlays/$1 said
+  said=$(cd "$(deployed)" && REPO_URL=$GIT_URL TAG=$built_version gitops/production/make-overlay "$(overlay_folder)" "$REGISTRY" 2>&1) ||
+    die "$said"
+  prepare_automatic
+}
+
+deploy_up() {
+  local name
+  new_repository "$(deployed)" "$GIT_PUSH_URL"
+  cp -r gitops "$(deployed)/"
+  for name in rolling partitioned recovery production; do fill_in "$name"; done
+  [ -z "${on_kind:-}" ] || without_policies
+  # A headless browser cannot enter a token.
+  [ -z "${PICTURES:-}" ] || sed -i 's|components/auth$|&/prepare|' "$(deployed)/gitops/production/base/kustomization.yaml"
+  push "Install Ashlar"
+  deploy_began=$(now_ms)
+  k apply --server-side -k "$(overlay_file bootstrap)" > /dev/null
+  gitops/components/auth/make-tokens "$work/auth" admin:admin 2> "$work/tokens" | sh > /dev/null
+  admin_token=$(sed -n 's/^admin: //p' "$work/tokens")
+  client_up
+  feed_client 'cat > /tmp/curlrc' <<< "header = \"Authorization: Bearer $admin_token\""
+}
+
+# Gives an overlay the versions and replicas that run, and points the Application at it. Returns when Argo CD has compared
+# the cluster with that overlay, so that its status is no longer that of the previous one.
+move_to() { # NAME [PARAMETER=VALUE]
+  local from=$ENVIRONMENT service
+  [ "$from" != "overlays/$1" ] || return 0
+  ENVIRONMENT=overlays/$1
+  for service in store coordinator; do
+    set_version $service "$(ENVIRONMENT=$from current_version $service)"
+    set_replicas $service "$(ENVIRONMENT=$from current_replicas $service)"
+  done
+  [ -z "${2:-}" ] || echo "$2" >> "$(overlay_file parameters.env)"
+  git -C "$(deployed)" diff --quiet || push "Continue in $ENVIRONMENT"
+  printf '$ kubectl apply --server-side -k %s/bootstrap\n\n' "$(overlay_folder)"
+  k apply --server-side -k "$(overlay_file bootstrap)" > /dev/null
+  eventually 120 "Argo CD follows $ENVIRONMENT" follows_overlay
+}
+
+follows_overlay() {
+  ka get applications.argoproj.io "$namespace" -o 'jsonpath={.status.sync.comparedTo.source.path}' | grep -x "$(overlay_folder)"
+}
