@@ -13,7 +13,7 @@ import dev.ashlar.access.peer.Responses;
  * A fully buffered HTTP response from another process.
  *
  * <p>Vert.x discards body bytes that arrive before a handler is attached, so the body would appear empty. This class
- * therefore attaches all handlers on the event loop, and the calling thread may be arbitrarily slow. A request's own
+ * therefore attaches all handlers on the event loop, where a slow calling thread cannot delay them. A request's own
  * timeout covers only the response headers, so a body that stalls fails after {@link #BODY_TIMEOUT_MS}.
  */
 public record HttpAnswer(int status, MultiMap headers, Buffer body) {

@@ -28,7 +28,10 @@ import dev.ashlar.common.query.QueryString;
 import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.config.StoreConfig;
 
-/** Registers the routes that precede all others: the recorder, the access filter and admission control. */
+/**
+ * Registers the routes that precede all others: the {@link RequestRecorder} for metrics and the access log, the access
+ * filter, and admission control.
+ */
 @Singleton
 public class AccessRoute {
     private final AccessFilter filter;
@@ -88,8 +91,8 @@ public class AccessRoute {
     }
 
     /**
-     * The access rules of {@link HttpCall}. Any other request needs an administrator. Keys and prefixes are decoded as the routes
-     * decode them, so that the checked key is the served key.
+     * The access rules of {@link HttpCall}. Any other request needs an administrator. Keys and prefixes are decoded as
+     * the routes decode them, so that the checked key is the served key.
      */
     static RuleTable rules() {
         RuleTable.Builder rules = RuleTable.of(AccessRoute::key, AccessRoute::prefix);

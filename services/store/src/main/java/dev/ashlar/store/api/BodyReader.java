@@ -51,7 +51,7 @@ public final class BodyReader {
 
     private static final long PACE_MS = 500;
 
-    /** A body makes progress only when it grows by 1/512, so that a trickle of bytes cannot hold much memory. */
+    /** A body counts as stalled until it has grown by 1/512, so that a trickle of bytes cannot hold much memory. */
     private static final int PROGRESS_DIVISOR = 512;
 
     private static final long NO_TIMER = -1;

@@ -20,7 +20,10 @@ public final class Headers {
     public static final CharSequence EXPIRES_IN_MS = HttpHeaders.createOptimized("Ashlar-Expires-In-Ms");
     /** Response header with the ID of the key's lease. */
     public static final CharSequence LEASE = HttpHeaders.createOptimized("Ashlar-Lease");
-    /** Header of a page for another store: the shard's clock, by which its keys expire, in milliseconds. */
+    /**
+     * Response header of a page of keys that another store has requested: the shard's clock, by which the keys expire,
+     * in milliseconds.
+     */
     public static final CharSequence SHARD_TIME_MS = HttpHeaders.createOptimized("Ashlar-Shard-Time-Ms");
     /** Request header that names the store that forwarded the request. Such a request is not forwarded again. */
     public static final CharSequence FORWARDED = HttpHeaders.createOptimized("Ashlar-Forwarded");

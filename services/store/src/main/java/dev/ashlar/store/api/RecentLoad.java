@@ -9,7 +9,10 @@ import jakarta.inject.Singleton;
 
 import dev.ashlar.common.cluster.StoreLoad;
 
-/** Request rates and latency of the last seconds. Event loops add requests, and each heartbeat reads the result. */
+/**
+ * Request rates and latency of the last seconds. Event loops record requests, and each heartbeat to the coordinators
+ * reports the result.
+ */
 @Singleton
 public class RecentLoad {
     private static final int SAMPLES_MAX = 10;

@@ -128,7 +128,7 @@ public class RequestMetrics {
         private Counter counter(Outcome outcome) {
             Counter counter = counters.get(outcome.ordinal());
             if (counter == null) {
-                // The registry gives racing threads the same meter.
+                // No lock is needed: the registry gives racing threads the same meter.
                 counter = Counter.builder("ashlar_requests")
                         .description("Requests of clients of both APIs")
                         .tags(tags.and("outcome", outcome.label()))

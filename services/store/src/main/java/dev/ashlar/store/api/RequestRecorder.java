@@ -64,8 +64,9 @@ class RequestRecorder {
     }
 
     /**
-     * Whether a request is a peer's or the archiver's, whose search for leaders must not count as failures of the cluster.
-     * Valid only once the access filter has seen the request. A refused request is always a client's.
+     * Whether a request comes from a peer or from the archiver, which makes the continuous backup. Both get errors
+     * while they search for a leader, and those must not count as failures of the cluster. Valid only once the access
+     * filter has seen the request. A refused request is always a client's.
      */
     private static boolean isInternal(HttpServerRequest request, String path) {
         int status = request.response().getStatusCode();

@@ -21,8 +21,8 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.membership.Membership;
 
 /**
- * Makes {@code quarkus-rest} resources respond as the Vert.x routes do. Their requests pass the recorder, the access
- * filter and admission control like all others.
+ * Makes {@code quarkus-rest} resources respond as the Vert.x routes do. Their requests pass the
+ * {@link RequestRecorder}, the access filter and admission control like all others.
  */
 @Singleton
 public class Resources {

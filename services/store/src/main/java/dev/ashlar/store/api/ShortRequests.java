@@ -12,13 +12,13 @@ import dev.ashlar.common.query.Durations;
 import dev.ashlar.common.query.QueryString;
 
 /**
- * Decides whether a request is short: expected to end soon, so that it holds a slot of a concurrency limit and its latency
- * adjusts that limit. The store and the keyspaces both use this definition.
+ * Decides whether a request is short: expected to end soon, so that it holds a slot of a concurrency limit and its
+ * latency adjusts that limit. The store and the keyspaces both use this definition.
  */
 public final class ShortRequests {
     private ShortRequests() {}
 
-    /** The query and the content type may be null. */
+    /** Whether a request of this admission class is short. The query and the content type may be null. */
     public static boolean isShort(AdmissionClass admission, String query, String contentType) {
         return switch (admission) {
             case SHORT -> true;
@@ -28,12 +28,14 @@ public final class ShortRequests {
         };
     }
 
-    /** Whether a request is short and names no keyspace. A request in a keyspace is admitted once its keyspace is found. */
+    /**
+     * Whether a request is short and names no keyspace. A request in a keyspace is admitted once its keyspace is found.
+     */
     static boolean isShortWithoutKeyspace(HttpServerRequest request) {
         return isShortWithoutKeyspace(request.path(), request.query(), request.getHeader(HttpHeaders.CONTENT_TYPE));
     }
 
-    /** Each argument may be null. */
+    /** Whether a request is short and names no keyspace. The path, the query and the content type may be null. */
     static boolean isShortWithoutKeyspace(String path, String query, String contentType) {
         if (path == null) {
             return false;

@@ -36,7 +36,7 @@ public class StoreAdmission {
     private final ConcurrencyLimits limits;
     private final Admission http;
 
-    /** Recent apply time of each keyspace, as the leader has reported it last. */
+    /** Time that the leader has recently spent applying each keyspace's commands, from its last report. */
     private volatile Map<Integer, Long> leaderApplyNanos = Map.of();
 
     @Inject

@@ -37,7 +37,7 @@ public final class JsonText {
         return out.append('\n').toString();
     }
 
-    /** Fields without the braces of an object, to be added to a problem. */
+    /** Fields without the braces of an object, to be added to the body of an error response. */
     public static String members(Content fields) {
         StringBuilder out = new StringBuilder();
         appendObject(out, fields);
@@ -52,7 +52,9 @@ public final class JsonText {
         });
     }
 
-    /** Appends any number of values, with nothing between them. The generator buffers its text until a flush or the end. */
+    /**
+     * Appends any number of values, with nothing between them. The generator buffers its text until a flush or the end.
+     */
     public static void append(StringBuilder out, Content values) {
         try (JsonGenerator json = FACTORY.createGenerator(new BuilderWriter(out))) {
             values.writeTo(json);
@@ -67,7 +69,10 @@ public final class JsonText {
         json.writeStringField("detail", detail);
     }
 
-    /** The escapes of released responses. U+2028 and U+2029 are escaped because some clients split lines at them. */
+    /**
+     * The JSON escapes that the responses of every release use. U+2028 and U+2029 are escaped because some clients
+     * split lines at them.
+     */
     private static final class Escapes extends CharacterEscapes {
         private static final SerializableString LINE_SEPARATOR = new SerializedString("\\u2028");
         private static final SerializableString PARAGRAPH_SEPARATOR = new SerializedString("\\u2029");

@@ -31,7 +31,7 @@ public record KeyScope(String name, KeyspaceRef keyspace, int shards, Optional<B
         return backend.isEmpty() ? plain : KeyspacePath.in(name, plain);
     }
 
-    /** Counts a further write of a batch against the rate of the keyspace, or throws {@code too_many_requests}. */
+    /** Counts one more write of a batch against the keyspace's rate limit, or throws {@code too_many_requests}. */
     public void countWrite() {
         if (backend.isPresent() && !backend.get().load().tryWrite()) {
             throw KeyScopes.overloaded(name);

@@ -42,7 +42,7 @@ import dev.ashlar.store.membership.ClusterMap;
  * <ol>
  *   <li>Refuse the request until the cluster is finalized: an older store may lead until then.
  *   <li>Find the keyspace. With one shard, {@code default} is the key table.
- *   <li>Admit the request within the rate, the concurrency limit and the memory of the keyspace, as etcd's port does.
+ *   <li>Admit the request within the keyspace's rate limit, concurrency limit and memory budget, as etcd's port does.
  * </ol>
  *
  * <p>Quotas, restores and etcd's logins are checked where the command is applied or the keys are read. On event loops.
@@ -82,7 +82,9 @@ public class KeyScopes {
         });
     }
 
-    /** Registers a call at its own path and in every keyspace. Other calls of the same path are left to their handlers. */
+    /**
+     * Registers a call at its own path and in every keyspace. Other calls of the same path are left to their handlers.
+     */
     public void on(Router router, HttpCall call, Handler handler) {
         CallPath path = CallPath.of(call);
         String route = path.route();
@@ -121,7 +123,8 @@ public class KeyScopes {
         start.requireFormat(
                 KeyTableStatus.FORMAT,
                 "the HTTP API reaches keyspaces once the upgrade is finalized. Nothing was changed; run `ashlar finalize`");
-        // Read before the lookup, since the keyspace may be created between the lookup and its response.
+        // A starting store reports a missing keyspace as a temporary error. Check for that state before the lookup,
+        // since the startup may create the keyspace and end while the lookup is in flight.
         boolean mayBeCreated = start.awaitsKeyspaces();
         Future<KeyspaceDirectory.Entry> found = directory.find(named.get().keyspace());
         boolean waits = !found.isComplete();
@@ -152,7 +155,7 @@ public class KeyScopes {
                 name, isKeyTable ? KeyspaceRef.KEY_TABLE : reference(entry.number()), 1, Optional.of(entry.backend()));
     }
 
-    /** A keyspace that is not the key table, for a request that has passed the access filter. */
+    /** Returns the reference by which an authorized request addresses a keyspace other than the key table. */
     public KeyspaceRef reference(int number) {
         return new KeyspaceRef(number, access.isOn());
     }
@@ -161,7 +164,7 @@ public class KeyScopes {
         ConnectionMemory memory = ConnectionMemory.of(request);
         memory.chargeTo(load.account());
         if (isForwardedRead(request, path)) {
-            return; // The store that the client called has counted it.
+            return; // The forwarding store has already admitted this read.
         }
         AdmissionClass admission = CallPath.nearest(path.plain()).admission();
         if (admission == AdmissionClass.RENEWAL) {

@@ -40,8 +40,8 @@ import dev.ashlar.store.watch.Feed;
 import dev.ashlar.store.watch.KeyspaceWatches;
 
 /**
- * {@code /v1/kv/{key}}, also in a keyspace: every request for a key that {@link PlainRequests} has not served. Only the
- * recorder, the access filter and admission control precede this route.
+ * {@code /v1/kv/{key}}, also in a keyspace: every request for a key that the fast path ({@link PlainRequests}) has not
+ * served. Only the request metrics, the access filter and admission control precede this route.
  *
  * <ol>
  *   <li>Take the key from the raw path. The normalized path would collapse {@code //} and {@code ..}, which are valid

@@ -43,7 +43,10 @@ final class LeaseCalls {
     private final Backend backend;
     private final Caller caller;
 
-    /** Throws {@code invalid_argument} for the key table, whose ETags a transaction of etcd's API cannot compare. */
+    /**
+     * Prepares the calls of one request. Throws {@code invalid_argument} for the key table: a put with a lease is a
+     * transaction of etcd's API, which cannot compare the shard's revisions that are the ETags there.
+     */
     LeaseCalls(HttpServerRequest request, KeyScope scope) {
         if (scope.keyspace().isKeyTable()) {
             throw new ApiException(
@@ -74,7 +77,7 @@ final class LeaseCalls {
         }
         long lease = HexFormat.fromHexDigitsToLong(text);
         if (lease == 0) {
-            throw notFound(); // In a put, 0 would mean a key that never expires.
+            throw notFound(); // Refuse the ID 0, which in a put means no lease: the key would never expire.
         }
         return lease;
     }
@@ -154,7 +157,10 @@ final class LeaseCalls {
         };
     }
 
-    /** etcd's API has one error for a full keyspace and a full disk, so the size that this store knows has to decide. */
+    /**
+     * Translates etcd's error "no space" into {@code keyspace_full} or {@code disk_full}. That error stands for both,
+     * so this store compares the keyspace's size with its quota.
+     */
     private ApiException noSpace(Message request) {
         StatusResponse status = backend.status();
         return status.getDbSize() + request.getSerializedSize() + COMMAND_OVERHEAD_BYTES > status.getDbSizeQuota()

@@ -48,7 +48,7 @@ record LeasedPut(LeaseCalls calls, long lease) {
                 refused);
     }
 
-    /** Both branches begin with a read of the key's revision, which the response needs. */
+    /** Builds the etcd transaction for a put. Both branches first read the key's revision, which the response needs. */
     private TxnRequest transaction(KvCommand.Put put) {
         ByteString key = ByteString.copyFromUtf8(put.key());
         RangeRequest.Builder read = RangeRequest.newBuilder().setKey(key).setKeysOnly(true);

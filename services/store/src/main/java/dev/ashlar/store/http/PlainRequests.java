@@ -159,7 +159,10 @@ class PlainRequests implements Shortcut.FastPath {
             }
         }
 
-        /** The wait for the read index. The Raft engine or the deadline ends it, whichever comes first. */
+        /**
+         * A read's wait until the replica has applied the read index. The Raft engine or the deadline ends the wait,
+         * whichever comes first.
+         */
         private final class Barrier extends Deadlines.Entry {
             private boolean isOver;
 

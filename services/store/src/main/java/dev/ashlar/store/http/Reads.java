@@ -68,14 +68,14 @@ public class Reads {
         void respond(PendingRequest exchange, ReadOptions options, Replica replica) throws IOException;
     }
 
-    /** @param isKey whether the read is of the exchange's key, which a follower may serve */
+    /** @param isKey true for a read of a key, which a follower may serve; false for locks and history */
     private record Read(PendingRequest exchange, ReadOptions options, Source source, boolean isKey) {
         int scope() {
             return isKey ? exchange.keyspace().tenant() : Scope.ALL;
         }
     }
 
-    /** Reads the exchange's key. On the event loop of the request. */
+    /** Reads the key of a request, and responds. Must be called on the event loop of the request. */
     void read(PendingRequest exchange, ReadOptions options) {
         send(new Read(exchange, options, this::item, true));
     }
@@ -158,7 +158,10 @@ public class Reads {
                 : Optional.empty();
     }
 
-    /** Whether a leader's short lease may merely have lapsed, so that a barrier soon meets any {@code max_staleness}. */
+    /**
+     * Whether this replica is a leader whose lease has probably just expired between two heartbeats. It then confirms
+     * its leadership and serves the read, instead of refusing it for exceeding {@code max_staleness}.
+     */
     private boolean isBetweenHeartbeats(Replica replica, long ageMs) {
         return replica.leads() && ageMs < 3 * heartbeatMs;
     }

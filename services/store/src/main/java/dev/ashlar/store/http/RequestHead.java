@@ -19,7 +19,10 @@ record RequestHead(
     private static final String VERSION = " HTTP/1.1";
     private static final int LENGTH_DIGITS_MAX = 9;
 
-    /** Headers of clients, proxies and tracers that change no response to a get. A name that ends with a hyphen is a prefix. */
+    /**
+     * Headers of clients, proxies and tracers that never change the response to a GET. A name that ends with a hyphen
+     * is a prefix.
+     */
     private static final List<String> IGNORED = List.of(
             "user-agent",
             "accept",
@@ -49,7 +52,7 @@ record RequestHead(
     enum NoHead implements Parsed {
         /** The head has not arrived completely. */
         INCOMPLETE,
-        /** Only a full parser can tell where the request ends, or whether the connection goes on. */
+        /** Only a full parser can tell where the request ends, or whether the connection stays open. */
         UNUSUAL
     }
 

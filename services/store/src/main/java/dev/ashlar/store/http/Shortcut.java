@@ -15,8 +15,8 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.timeout.IdleStateHandler;
 
 /**
- * Netty handler before the HTTP decoder that offers plain requests without a body to {@link PlainRequests}. The
- * decoder, the server and the router cost more than a read itself (ADR 016).
+ * Netty handler before the HTTP decoder that offers simple requests without a body to the fast path,
+ * {@link PlainRequests}. The decoder, the server and the router cost more than a read itself (ADR 016).
  *
  * <ol>
  *   <li>The handler finds the end of each request. A request that the fast path does not serve reaches the decoder

@@ -62,7 +62,8 @@ final class WaitingRead {
         first.waits(waiting);
         waiting.stopListening = changes.listen(() -> once.read(first), waiting::changed, waiting::timeIsOver);
         waiting.timer = vertx.setTimer(options.waitMs(), over -> waiting.timeIsOver());
-        // Admission control owns the end handler. PendingRequest.claim closes the poll when a response is sent.
+        // Handle only a disconnect here, since a response has one end handler and admission control uses it.
+        // PendingRequest.claim closes the poll when a response is sent.
         first.request().response().closeHandler(gone -> waiting.close());
     }
 

@@ -100,7 +100,9 @@ public final class LoadOptions {
         return Payload.of(KEY_PREFIX, keys, keyBytes, valueBytes, 42);
     }
 
-    /** Generates at least {@link #keys} keys, and values. For transactions, keys come in groups that share a shard. */
+    /**
+     * Generates the values and at least {@link #keys} keys. For transactions, keys come in groups that share a shard.
+     */
     public Payload payload(List<Workload> workloads) {
         int groups = (keys + Payload.GROUP - 1) / Payload.GROUP;
         return workloads.contains(Workload.TXN)

@@ -10,7 +10,7 @@ import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.common.syntax.Usage;
 import dev.ashlar.common.syntax.UsageException;
 
-/** The `ashlar` command. Also callable in-process by {@link #run}, which never ends the JVM. */
+/** The {@code ashlar} command. Also callable in-process by {@link #run}, which never ends the JVM. */
 public final class Main {
     private Main() {}
 

@@ -21,9 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The step of {@code make build} that makes a {@link StartCache} for each service. It starts a cluster of one store and one
- * coordinator, writes and reads a key, and stops it. Everything works without the caches, so a failure is reported and does
- * not fail the build.
+ * The step of {@code make build} that records the JVM's ahead-of-time cache ({@link StartCache}) for each service. It
+ * starts a cluster of one store and one coordinator, writes and reads a key, and stops it. Everything works without the
+ * caches, so a failure is reported and does not fail the build.
  */
 public final class StartCacheRecorder {
     private static final int SECONDS_MAX = 180;

@@ -10,8 +10,8 @@ import dev.ashlar.access.call.HttpCall.AdmissionClass;
 import dev.ashlar.access.call.HttpCall.InKeyspace;
 
 /**
- * The rows of {@link HttpCall} that share a path, and the lookup of a request's path among them. All paths here are without a
- * keyspace, and a parameter matches any text, slashes included. Immutable; a lookup allocates nothing.
+ * The rows of {@link HttpCall} that share a path, and the lookup of a request's path among them. All paths here are
+ * without a keyspace, and a parameter matches any text, slashes included. Immutable; a lookup allocates nothing.
  */
 public final class CallPath {
     private static final CallPath UNKNOWN = new CallPath("", List.of());
@@ -56,7 +56,10 @@ public final class CallPath {
                 .orElseThrow();
     }
 
-    /** The entry for a request's path. An unknown path gets an entry without methods, which is long and in no keyspace. */
+    /**
+     * The entry for a request's path. An unknown path gets an entry without methods, which has the admission class
+     * {@code LONG} and exists in no keyspace.
+     */
     public static CallPath at(String path) {
         for (CallPath known : ALL) {
             if (known.hasParameter
@@ -68,7 +71,10 @@ public final class CallPath {
         return UNKNOWN;
     }
 
-    /** As {@link #at}, but an unknown path gets the entry that it begins with, since the router also serves {@code /v1/txn/}. */
+    /**
+     * As {@link #at}, but an unknown path gets the entry that it begins with, since the router also serves
+     * {@code /v1/txn/}.
+     */
     public static CallPath nearest(String path) {
         CallPath exact = at(path);
         if (exact != UNKNOWN) {
@@ -82,11 +88,14 @@ public final class CallPath {
         return UNKNOWN;
     }
 
-    /** The metric of a request. An unsupported method counts as the path's calls do, if they all have one kind. */
+    /**
+     * The label under which the metrics count a request. An unsupported method gets the label of the path's calls if
+     * they all have the same, and {@code OTHER} otherwise.
+     */
     public static Kind kind(String method, String path) {
         CallPath known = at(path);
         if (known == UNKNOWN) {
-            // Released metrics count unknown paths such as /v1/locksmith as locks.
+            // As in earlier releases, the metrics count unknown paths such as /v1/locksmith as locks.
             return path.startsWith(HttpCall.LIST_LOCKS.path()) ? Kind.LOCK : Kind.OTHER;
         }
         return known.kindByMethod.getOrDefault(method, known.kindOfOtherMethods);

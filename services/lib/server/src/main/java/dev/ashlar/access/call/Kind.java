@@ -1,6 +1,9 @@
 package dev.ashlar.access.call;
 
-/** The label {@code kind} of the request metrics, which both APIs share. For the HTTP API it is also the label {@code method}. */
+/**
+ * The label {@code kind} of the request metrics, which both APIs share. For the HTTP API it is also the label
+ * {@code method}.
+ */
 public enum Kind {
     GET,
     PUT,
@@ -13,7 +16,10 @@ public enum Kind {
     WATCH,
     OTHER;
 
-    /** Whether the requests are for keys and wait for no other client, so that their latency describes the store's load. */
+    /**
+     * Whether the latency of these requests indicates the store's load. That of locks and watches does not, since they
+     * wait for other clients.
+     */
     public boolean countsAsLoad() {
         return this != LOCK && this != WATCH && this != OTHER;
     }

@@ -20,7 +20,7 @@ final class CachedCredential {
     private final byte[] header;
     private final Token token;
 
-    /** Creates a cache entry that is valid only for the token table identified by {@code edition}. */
+    /** Creates a cache entry. {@code edition} identifies the token table, so that a reload invalidates the entry. */
     CachedCredential(Object edition, String header, Token token) {
         this.edition = edition;
         this.header = bytes(header);

@@ -64,7 +64,7 @@ public sealed interface Permission {
         }
     }
 
-    /** Any right in a keyspace of etcd's API. */
+    /** Requires at least one grant that applies in the keyspace. */
     record Keyspace(String name) implements Permission {
         @Override
         public boolean isMetBy(Token token) {

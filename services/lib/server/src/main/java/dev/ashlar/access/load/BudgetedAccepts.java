@@ -57,7 +57,8 @@ final class BudgetedAccepts extends ChannelInboundHandlerAdapter {
             boolean hasMemory = cost.tryAdmit();
             if (!budget.admit(accepted, hasMemory)) {
                 cost.closed();
-                channel.unsafe().closeForcibly(); // The channel has no event loop yet.
+                // A normal close needs an event loop, which the channel does not have yet.
+                channel.unsafe().closeForcibly();
                 return;
             }
             if (!hasMemory) {

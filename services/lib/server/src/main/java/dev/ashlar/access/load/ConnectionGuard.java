@@ -38,7 +38,7 @@ import dev.ashlar.common.memory.ConnectionHeap;
  *   <li>The connections from one address to one port are limited; further ones are closed.
  *   <li>The headers of an HTTP request must be complete within ten seconds of their first byte.
  *   <li>A connection is closed if its request body makes almost no progress for 30 seconds while the server is reading.
- *   <li>The management port speaks {@link Http1Only}.
+ *   <li>The management port accepts only HTTP/1 ({@link Http1Only}).
  * </ol>
  *
  * <p>This class also installs {@link TlsBuffers} on incoming and outgoing connections.
@@ -232,11 +232,11 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
                 BudgetedAccepts.noteRead(context.channel());
                 watchDecoder(context.pipeline());
                 if (progress.watching && !progress.inBody && progress.headSinceNanos == 0) {
-                    progress.headSinceNanos = System.nanoTime() | 1; // 0 means unset
+                    progress.headSinceNanos = System.nanoTime() | 1; // never 0, which means unset
                 }
                 if (!progress.watching && bytes - part.readableBytes() < HTTP2_PREFACE_BYTES) {
-                    // A port that detects HTTP/2 adds its decoder during this read, when UnpooledBodies is not there
-                    // yet.
+                    // Copy the bytes out of pooled memory, as UnpooledBodies does later. A port that detects HTTP/2
+                    // adds its decoder during this read, before that handler is installed.
                     ByteBuf copy = Unpooled.copiedBuffer(part);
                     part.release();
                     context.fireChannelRead(copy);

@@ -7,9 +7,9 @@ import io.netty.handler.codec.http.HttpContent;
 import io.vertx.core.net.impl.VertxHandler;
 
 /**
- * Copies request bodies out of pooled memory as they leave the HTTP decoder. Vert.x 4.5 discards the requests that
- * follow one without keep-alive, and does not release their buffers. Other requests cost nothing extra, since Vert.x
- * would otherwise make the same copy.
+ * Copies request bodies out of pooled memory as they leave the HTTP decoder. This prevents a leak: Vert.x 4.5 discards
+ * pipelined requests that follow a request without keep-alive, and does not release their buffers. The copy costs
+ * nothing extra, since it replaces one that Vert.x would make.
  */
 final class UnpooledBodies extends ChannelInboundHandlerAdapter {
     @Override

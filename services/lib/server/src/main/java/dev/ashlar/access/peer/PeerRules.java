@@ -27,8 +27,8 @@ import dev.ashlar.common.error.ErrorCode;
  * <ol>
  *   <li>A request carries the cluster id once the sender knows it, and the receiver refuses a foreign id before it
  *       acts. A request without an id is served.
- *   <li>Such a request also identifies its sender, so the receiver can refuse processes of a clone of its cluster
- *       ({@link Senders}).
+ *   <li>A request with an id also identifies its sender, so the receiver can refuse the processes of a cluster that was
+ *       cloned from its disks ({@link Senders}).
  *   <li>Only a refusal that demonstrably comes from an Ashlar process proves that nothing was executed. Callers check
  *       this with {@link Responses}.
  *   <li>After a failed DNS lookup, a process keeps the last address for as long as this cluster responds there

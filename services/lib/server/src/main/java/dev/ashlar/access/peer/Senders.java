@@ -14,8 +14,9 @@ import org.slf4j.LoggerFactory;
 import dev.ashlar.common.Limits;
 
 /**
- * Keeps a clone of a cluster from talking to its original. A clone has the same cluster id, names and tokens, and
- * starts with the original's addresses in its shard map. Only the addresses that its processes advertise differ.
+ * Keeps a clone of a cluster, started from copies of its disks, from talking to the original. A clone has the same
+ * cluster id, names and tokens, and starts with the original's addresses in its shard map. Only the addresses that its
+ * processes advertise differ.
  *
  * <ol>
  *   <li>A process sends its name and advertised address in each request to a peer, and in each Raft handshake. The

@@ -115,7 +115,8 @@ public final class OwnStatefulSet {
     }
 
     /**
-     * Whether the StatefulSet controller has counted the set's pods and found none. Orphans are adopted before that.
+     * Whether the StatefulSet controller has counted the set's pods and found none. The controller adopts orphaned pods
+     * before it counts, so no existing pod will join the set later.
      */
     public static boolean ownsNoPod(JsonNode set) {
         return set.at("/status/observedGeneration").asLong() > 0

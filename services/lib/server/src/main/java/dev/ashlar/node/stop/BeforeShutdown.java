@@ -15,7 +15,7 @@ import org.eclipse.microprofile.config.ConfigProvider;
  * would fail (S6).
  *
  * <p>Quarkus's shutdown hook waits for its listeners, but only extensions can register them. So this class registers
- * itself through the recorder that extensions use.
+ * itself through Quarkus's {@code ShutdownRecorder}, as they do.
  */
 public final class BeforeShutdown implements ShutdownListener {
     private final Runnable stop;

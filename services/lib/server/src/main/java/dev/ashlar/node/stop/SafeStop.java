@@ -24,8 +24,8 @@ public final class SafeStop {
     private static final long POLL_INTERVAL_MS = 500;
 
     /**
-     * Requests permission to stop from the coordinators. If they are unreachable, the response lists that as a reason
-     * not to stop.
+     * Asks the coordinators for permission to stop. If they are unreachable, the result lists that as a reason not to
+     * stop.
      */
     @FunctionalInterface
     public interface Question {

@@ -42,10 +42,11 @@ import dev.ashlar.store.etcd.adapter.Problems;
 import dev.ashlar.store.etcd.local.Permissions;
 
 /**
- * {@code POST /v1/keyspaces/{name}/rows?backup=}: rows of a backup, each after its length in 4 bytes, with the
- * revision last. The first request may have none. With {@code check=true} it only says whether the cluster takes them. A request may
- * be sent twice. With {@code missing=true} the rows are {@link MissingKeys}. With {@code count=true} the response is a page
- * of the count of keys. {@code number} refuses a keyspace that has taken the name of a deleted one.
+ * {@code POST /v1/keyspaces/{name}/rows?backup=}: restores rows of a backup. Each row follows its length in 4 bytes,
+ * and the row with the revision comes last. The first request may have no rows. With {@code check=true} the response
+ * only says whether the cluster would accept them. Requests are idempotent. With {@code missing=true} the rows are
+ * {@link MissingKeys}. With {@code count=true} the response is a page of the count of keys. {@code number} refuses a
+ * keyspace that has taken the name of a deleted one.
  */
 @Singleton
 class RestoreRoute {

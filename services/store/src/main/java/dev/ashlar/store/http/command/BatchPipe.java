@@ -151,7 +151,7 @@ final class BatchPipe {
         try {
             submit.to(lane.shard, calls, outcomes -> onOutcomes(lane, group, outcomes));
         } catch (ApiException refused) {
-            // Only this group fails. Later writes of the stream are still submitted.
+            // Only this group of writes fails. Later writes are still submitted.
             onOutcomes(lane, group, Collections.nCopies(group.size(), new Outcome.Failed(refused)));
         }
     }

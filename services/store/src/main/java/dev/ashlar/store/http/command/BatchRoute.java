@@ -145,7 +145,7 @@ public class BatchRoute {
     /**
      * Passes an item to the pipe, or refuses that item alone: the Java client batches the puts of unrelated callers.
      *
-     * @param isFirst whether the write has been counted already, as the request
+     * @param isFirst whether this is the first item, which the rate limit has already counted with the request
      * @param isLimited whether the {@link ValueLimit} applies
      */
     private void offer(
@@ -308,8 +308,8 @@ public class BatchRoute {
             if (over || ended) {
                 return;
             }
-            // Writes that were already read are always charged. Without memory for another line, the stream waits for
-            // their results.
+            // Writes that were already read count against the memory budget even if it is full. Without memory for
+            // another line, the stream waits for their results.
             memory.resize(2 * pipe.bytes());
             boolean hasRoom = pipe.isEmpty() || account.hasRoom(Resource.REQUEST_BYTES, LINE_BYTES_MAX);
             if (response.writeQueueFull()) {

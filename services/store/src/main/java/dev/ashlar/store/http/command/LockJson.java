@@ -78,7 +78,7 @@ final class LockJson {
         });
     }
 
-    /** The extra members of the problem {@code locked}: who holds the lock, and for how long at most. */
+    /** The extra JSON fields of the error {@code locked}: who holds the lock, and for how long at most. */
     static String holder(LockHolder held) {
         return JsonText.members(json -> writeHolder(json, held));
     }

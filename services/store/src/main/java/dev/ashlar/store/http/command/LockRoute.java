@@ -39,7 +39,7 @@ import dev.ashlar.store.watch.Listener;
  *   <li>A waiting request retries whenever the lock is released or expires, until its wait ends. It waits at the store
  *       that the client called, so it survives a change of leaders. Waiting requests are not served in order.
  *   <li>A renewal or release with this lock's {@code Ashlar-Fencing} applies only to the hold with that token. The
- *       fence of another lock is ignored, because a holder may send it with all its requests.
+ *       fencing token of another lock is ignored, because a holder may send it with all its requests.
  *   <li>A GET reads the holder from the leader's state, and writes nothing.
  *   <li>Retries end when the client disconnects. A lock that was acquired at that moment is left to expire, since the
  *       same owner may have reconnected and hold it under the same token.
@@ -157,7 +157,10 @@ public class LockRoute {
         private final Context context = vertx.getOrCreateContext();
         private Optional<Listener> listener = Optional.empty();
 
-        /** Failure of an attempt that may have acquired the lock, until a later attempt finds another owner. */
+        /**
+         * The error of an attempt with an unknown outcome, which may have acquired the lock. Cleared when a later
+         * attempt finds another owner.
+         */
         private Optional<ApiException> unknown = Optional.empty();
 
         private long timer = -1;
@@ -242,7 +245,8 @@ public class LockRoute {
                         () -> listener =
                                 Optional.of(feed.listen(lock.name(), true, context, this::attempt, this::attempt)));
                 if (listener.isEmpty()) {
-                    // The listener was refused and the client has that error, so the lock must not be acquired later.
+                    // Subscribing to the lock failed and the client has that error, so the lock must not be acquired
+                    // later.
                     over();
                     return;
                 }

@@ -21,7 +21,7 @@ public sealed interface Outcome {
         };
     }
 
-    /** The result of a command that was applied. Throws the problem otherwise. */
+    /** The result of a command that was applied. Throws the command's error otherwise. */
     static KvResult result(Outcome outcome) {
         return switch (outcome) {
             case Applied(KvResult.Rejected(ErrorCode code, String detail)) -> throw new ApiException(code, detail);

@@ -99,8 +99,8 @@ final class RangeParts {
     }
 
     /**
-     * The idempotency key of the next part, hashed to fit the length limit. It includes the boundary revision, so that
-     * a later deletion of the same range gets other keys.
+     * The idempotency key of the next part, hashed to fit the length limit. It includes the revision above which keys
+     * are spared, so that a later deletion of the same range gets other keys.
      */
     private static String keyOfNext(String key, long boundary, String lastKey) {
         String text = key + '\n' + boundary + '\n' + lastKey;

@@ -25,11 +25,12 @@ import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.membership.ClusterMap;
 
 /**
- * The steps of a restore that concern every shard, since a key may belong to another shard than before. All are safe to repeat.
+ * Routes for the steps of a restore that go to every shard, since a restored key may belong to a different shard than
+ * in the backup. All are idempotent.
  *
  * <ul>
- *   <li>{@code POST /v1/revision?above=} makes a new cluster begin above the revisions of the backup.
- *   <li>{@code PUT /v1/restore} closes the keys to clients, and {@code POST /v1/restore} opens them.
+ *   <li>{@code POST /v1/revision?above=} raises the revisions of a new cluster above those of the backup.
+ *   <li>{@code PUT /v1/restore} blocks clients' access to the keys, and {@code POST /v1/restore} allows it again.
  * </ul>
  */
 @Singleton
@@ -82,7 +83,7 @@ public class RestoreStepsRoute {
                 json.writeNumberField("revision", revision);
             }));
         };
-        // Shard 0 has the keyspaces and may refuse, so it goes first: no other shard has changed then.
+        // Shard 0 has the keyspaces and may refuse, so it goes first: a refusal then leaves all shards unchanged.
         submit(request, 1, closing, shards == 1 ? respond : _ -> submit(request, shards, closing, respond));
     }
 

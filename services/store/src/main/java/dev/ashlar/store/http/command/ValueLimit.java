@@ -20,14 +20,15 @@ import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.kv.command.TxnOp;
 
 /**
- * Enforces {@code ASHLAR_VALUE_BYTES_MAX} on transactions and batches; a single put meets it while its body is read. The store
- * that receives a request checks it before proposing, so replicas with different settings apply the same log.
+ * Enforces {@code ASHLAR_VALUE_BYTES_MAX} on transactions and batches; a single put is checked while its body is read.
+ * The store that receives a request checks it before proposing, so replicas with different settings apply the same log.
  */
 @Singleton
 class ValueLimit {
     /**
-     * The start of every batch of the restore's {@code KeyWriter}. The restore of a prefix has no other mark in release 0.5.0,
-     * and cannot send {@code restore=true}, which would let it write closed keys.
+     * The first bytes of every batch that a restore sends ({@code KeyWriter}). Nothing else identifies the restore of a
+     * prefix by release 0.5.0. Such a restore omits {@code restore=true}, which would let it write while another
+     * restore has closed the keys to clients.
      */
     private static final byte[] RESTORE_BODY = "{\"items\":[{\"value\":\"".getBytes(StandardCharsets.US_ASCII);
 

@@ -9,9 +9,9 @@ import java.util.List;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * The body of a page, which is encoded piece by piece while it is sent. A large value becomes base64 only when its
- * piece is due. So a large page is never in memory twice, and the event loop does little work at a time. Not
- * thread-safe.
+ * The response body for one page of a list, which is encoded piece by piece while it is sent. A large value becomes
+ * base64 only when its piece is due. So a large page is never in memory twice, and the event loop does little work at a
+ * time. Not thread-safe.
  */
 final class PageText {
     static final int PIECE_BYTES = 64 << 10;
@@ -19,7 +19,10 @@ final class PageText {
     /** Shorter values are encoded at once, which is cheaper than a separate part. */
     private static final int OWN_PART_BYTES_MIN = 1 << 10;
 
-    /** Length at which the text becomes a part. A native executable maps new pages for each array above 128 KiB. */
+    /**
+     * Length at which the buffered text is moved into a part of the body. Small arrays are cheaper: a native executable
+     * maps new memory for each array above 128 KiB.
+     */
     private static final int TEXT_CHARS_MAX = 16 << 10;
 
     /** Bytes that are sent unchanged, or a value that is sent as base64. */
@@ -47,7 +50,10 @@ final class PageText {
         return text;
     }
 
-    /** Keeps the builder short. Must be called after each item, when the text ends with a whole character. */
+    /**
+     * Moves the buffered text into a part of the body if it is long. Must be called after each item, where no surrogate
+     * pair can be split.
+     */
     void endItem() {
         if (text.length() >= TEXT_CHARS_MAX) {
             endOfText();

@@ -8,7 +8,7 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
 import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.kv.scan.ScanPage;
 
-/** A page of one shard between stores, as JSON; values are base64. */
+/** A page of one shard's keys in the JSON form that stores exchange; values are base64. */
 @RegisterForReflection
 record ScanPageWire(List<ItemWire> items, boolean more) {
     @RegisterForReflection

@@ -163,8 +163,8 @@ public class ScanRoute {
     }
 
     /**
-     * Whether {@code Accept} prefers JSON lines to a page. Of equally weighted types the first one wins: generated clients
-     * list all types of the OpenAPI document in its order, and parse the response as a page.
+     * Whether {@code Accept} prefers JSON lines to a page. Of equally weighted types the first one wins: generated
+     * clients list all types of the OpenAPI document in its order, and parse the response as a page.
      */
     private static boolean prefersLines(RoutingContext routing) {
         List<MIMEHeader> accepted = routing.parsedHeaders().accept();

@@ -36,8 +36,8 @@ public class ScanThreads {
             Thread.ofPlatform().daemon().name("scan-", 0).factory());
 
     /**
-     * A linearizable page of a local replica, of {@code bytesMax} bytes or a single larger item; fails with
-     * {@link ApiException}. From any thread.
+     * Reads a linearizable page from a local replica: at most {@code bytesMax} bytes, or a single larger item. Fails
+     * with {@link ApiException}. May be called from any thread.
      */
     public CompletableFuture<ScanPage> page(Replica replica, KeyspaceRef keyspace, ScanRequest request, int bytesMax) {
         CompletableFuture<Boolean> ready = new CompletableFuture<>();

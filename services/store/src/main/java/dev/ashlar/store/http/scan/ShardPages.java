@@ -236,9 +236,9 @@ public class ShardPages {
     }
 
     /**
-     * Decodes a leader's page. Every version that sends frames also sends the shard's time, unless it has lost the
-     * leadership during the read, as stores up to 0.5.0 can. That page is requested again, since its keys would seem to
-     * have no TTL.
+     * Decodes a leader's page. Every version that sends the binary format also sends the shard's time, unless it has
+     * lost the leadership during the read, as stores up to 0.5.0 can. That page is requested again, since its keys
+     * would seem to have no TTL.
      */
     static ScanPage decode(int shard, MultiMap headers, byte[] body, ObjectMapper json) {
         boolean isFramed = FRAMES.equals(headers.get(HttpHeaders.CONTENT_TYPE));

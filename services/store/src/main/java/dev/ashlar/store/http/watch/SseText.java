@@ -59,7 +59,10 @@ enum SseText implements Filter.Encoding {
         out.append(": heartbeat\nid: ").append(cursor).append("\n\n");
     }
 
-    /** The first event. It has the starting cursor, and announces the field {@code complete}, which 0.4.0 lacks. */
+    /**
+     * The first event. It has the starting cursor, and tells the client that events carry the field {@code complete},
+     * which release 0.4.0 does not send.
+     */
     static String open(String cursor) {
         String data = JsonText.object(json -> {
             json.writeStringField("cursor", cursor);

@@ -33,7 +33,10 @@ interface Calls {
     /** Writes the content of the DATA frame. */
     void encode(Client client, ByteBuffer out);
 
-    /** Whether the response in {@code bytes[from..to)} reports success. Only its first DATA frame is passed. */
+    /**
+     * Whether the response in {@code bytes[from..to)} reports success. The range holds only the response's first DATA
+     * frame.
+     */
     default boolean done(Client client, byte[] bytes, int from, int to) {
         return true;
     }

@@ -36,7 +36,7 @@ abstract class Http2Link extends Link {
     /** Called when the server has enlarged the connection's flow-control window by {@code bytes}. */
     protected abstract void windowGrew(long bytes);
 
-    /** Encodes the HEADERS of a call. */
+    /** Encodes the HEADERS frame of a gRPC call. */
     protected final void openStream(int stream, int method, String path) {
         ByteBuffer out = out(Frames.HEADER_BYTES + RequestHeaders.BYTES_MAX);
         int at = out.position();

@@ -23,7 +23,7 @@ public final class Client {
     /** The {@link System#nanoTime()} at which the current operation was submitted. */
     public long startNanos;
 
-    /** The connection that carries the operation; set by the lane, null when idle. */
+    /** The connection that carries the operation; set by {@link Target.Lane#submit}, null when idle. */
     public Link link;
 
     /** Creates an idle client. */

@@ -41,7 +41,7 @@ public abstract class Link {
     /** Receives bytes from the server, {@code bytes[0..length)}, which are valid only during this call. */
     protected abstract void received(byte[] bytes, int length);
 
-    /** The connection is gone; every client that waits on it must be completed with {@code outcome}. Called once. */
+    /** Called once when the connection is lost. Must complete every operation in flight with {@code outcome}. */
     protected abstract void lost(int outcome);
 
     /** True until the connection was closed by either side. */

@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Flattens a {@link Tree} into the property names of Spring and Quarkus, such as {@code server.hosts[0].name}. The limits apply
- * to the expanded document, since a few lines of aliases can stand for billions of keys.
+ * Flattens a {@link Tree} into the property names of Spring and Quarkus, such as {@code server.hosts[0].name}. The
+ * limits apply to the expanded document, since a few lines of aliases can stand for billions of keys.
  */
 final class DottedKeys {
     static final String NULL_NOTE = "with a null, which is stored as the text that was typed";

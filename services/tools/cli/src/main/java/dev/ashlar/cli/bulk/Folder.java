@@ -66,7 +66,7 @@ final class Folder {
         }
         Path real = entry.toRealPath();
         if (!real.startsWith(root)) {
-            // Otherwise a symlink committed to a repository could publish any file of the importing machine.
+            // Without this check, a symlink committed to a repository could publish any file of the importing machine.
             items.reject(nextPlace(), key, "the symbolic link leads out of the folder");
         } else if (isHidden(real)) {
             items.reject(nextPlace(), key, "the symbolic link leads to a hidden name");

@@ -30,7 +30,7 @@ public final class ImportSource implements AutoCloseable {
         PROPERTIES,
         YAML,
         NESTED_JSON,
-        /** Nested JSON if the text begins with a brace, else YAML. */
+        /** Detected from the content: nested JSON if the text begins with a brace, otherwise YAML. */
         NESTED
     }
 

@@ -143,7 +143,7 @@ public final class Items {
         }
     }
 
-    /** Counts one key for a warning. The text {@code what} is printed after "N keys". */
+    /** Records that a warning applies to one more key. The warning is printed as "N keys", followed by {@code what}. */
     void noteKey(String place, String what) {
         Noted noted = keyNotes.computeIfAbsent(what, first -> new Noted());
         if (++noted.count <= PLACES_MAX) {

@@ -13,7 +13,10 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 
-/** Reads nested JSON with Jackson's streaming parser. Comments and trailing commas are accepted, as in many settings files. */
+/**
+ * Reads nested JSON with Jackson's streaming parser. Comments and trailing commas are accepted, as in many settings
+ * files.
+ */
 final class JsonTree {
     private final JsonParser parser;
     private final Items items;

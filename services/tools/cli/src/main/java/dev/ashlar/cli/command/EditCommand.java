@@ -74,7 +74,9 @@ public final class EditCommand implements Command {
         }
     }
 
-    /** The response for a key that exists or is missing. Unlike an entry of the client, it names the key's lease. */
+    /**
+     * Reads a key, which may be missing. Returns the raw response, since the Java client's entry omits the key's lease.
+     */
     private static Answer read(Session root, String key) throws InterruptedException {
         try (ApiClient stores = root.stores()) {
             Answer response = stores.send(Call.get(Paths.key(key)));
@@ -85,7 +87,10 @@ public final class EditCommand implements Command {
         }
     }
 
-    /** A put without the key's lease would make the key permanent. A put with a lease stores no content type. */
+    /**
+     * Returns the options for writing the edited value back. They keep the key's lease unless a TTL is given, since the
+     * key would otherwise become permanent. Without a lease they keep the content type.
+     */
     private static WriteOptions replacing(Answer stored, WriteOptions options, boolean hasTtl) {
         WriteOptions unchanged = options.ifRevision(stored.revision());
         String lease = stored.header("Ashlar-Lease");

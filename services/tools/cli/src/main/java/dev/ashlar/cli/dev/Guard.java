@@ -10,7 +10,8 @@ import java.nio.charset.StandardCharsets;
  *
  * <p>A small shell script reads the pids from a pipe that only this process holds open. If the pipe closes without the
  * line {@code done}, this process has died, and the script sends SIGTERM to all pids. It repeats the signal, since a
- * second SIGTERM ends the wait of the safe stop. Until then it is blocked in a read and uses no CPU.
+ * second SIGTERM makes a server stop without waiting for the coordinators' permission. Until then the script is blocked
+ * in a read and uses no CPU.
  */
 final class Guard implements Closeable {
     /** The watchdog script. It ignores signals, since Ctrl-C reaches the terminal's whole foreground process group. */

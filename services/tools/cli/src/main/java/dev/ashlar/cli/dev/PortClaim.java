@@ -18,7 +18,7 @@ final class PortClaim implements AutoCloseable {
     private final List<DatagramSocket> sockets = new ArrayList<>();
     private final List<Integer> refused = new ArrayList<>();
 
-    /** Reserves as many of the ports as possible. Of two concurrent runs, at least one is refused. */
+    /** Reserves each port that no other {@code ashlar dev} has reserved. {@link #isRefused} reports the others. */
     PortClaim(List<Integer> ports) {
         for (int port : ports) {
             try {

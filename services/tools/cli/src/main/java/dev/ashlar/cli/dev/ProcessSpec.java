@@ -7,6 +7,6 @@ import java.util.Map;
 import dev.ashlar.launch.Ports;
 import dev.ashlar.launch.Service;
 
-/** One process to run: its command line, what it adds to the environment, where its output goes. */
+/** One process to run: its command line, its additional environment variables, and its log file. */
 public record ProcessSpec(
         Service service, String name, Ports ports, List<String> command, Map<String, String> environment, Path log) {}

@@ -24,8 +24,8 @@ import dev.ashlar.launch.Service;
  *       the keyspaces exist.
  *   <li>When a process dies, prints the last lines of its log and restarts it according to the {@link RestartPolicy}.
  *   <li>{@link #stop}, from any thread, sends SIGTERM to the stores and then to the coordinators, so that stores can
- *       transfer leaderships and report until they exit. The signal is repeated, which ends the wait of the safe stop.
- *       A process that still runs after {@value #STOP_SECONDS_MAX} s is killed.
+ *       transfer leaderships and report until they exit. The signal is repeated, so that no process waits for the
+ *       coordinators' permission to stop. A process that still runs after {@value #STOP_SECONDS_MAX} s is killed.
  * </ol>
  */
 public final class Supervisor {

@@ -102,7 +102,7 @@ public final class Migration implements AutoCloseable {
         }
     }
 
-    /** Makes the checks of a migration, and reads all keys of the source. Changes nothing. */
+    /** Runs the checks of a migration, and reads all keys of the source. Changes nothing. */
     public Plan dryRun() throws InterruptedException {
         Status status = checkedTarget(source.clusterId());
         if (status.state() == State.CUT_OVER) {

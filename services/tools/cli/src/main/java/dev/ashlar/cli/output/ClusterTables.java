@@ -139,7 +139,7 @@ public final class ClusterTables {
         return colors.state(Phase.of(coordinator.phase()).text(), coordinator.phaseReason());
     }
 
-    /** Returns a coordinator's name or else its address, since older stores report only the leader's address. */
+    /** Returns a coordinator's name, or its address if the name is unknown, as in the reports of older stores. */
     static String name(CoordinatorInfo coordinator) {
         return text(coordinator.name().isEmpty() ? coordinator.httpAddress() : coordinator.name());
     }
