@@ -31,6 +31,7 @@ import dev.ashlar.etcd.proto.LeaseTimeToLiveRequest;
 import dev.ashlar.etcd.proto.LeaseTimeToLiveResponse;
 import dev.ashlar.etcd.server.Leases;
 import dev.ashlar.store.api.Bodies;
+import dev.ashlar.store.api.JsonText;
 import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.kv.row.Keys;
 import dev.ashlar.store.replica.Replicas;

@@ -13,6 +13,7 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.api.Headers;
+import dev.ashlar.store.api.JsonText;
 import dev.ashlar.store.forward.LeaderClient;
 import dev.ashlar.store.forward.Result;
 import dev.ashlar.store.forward.command.CommandCall;

@@ -1,6 +1,11 @@
 package dev.ashlar.access.answer;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -19,6 +24,7 @@ public final class ProblemAnswer {
     /** Common prefix of the {@code type} URIs in error responses. */
     public static final String TYPE = "https://ashlar.dev/problems/";
 
+    private static final JsonFactory JSON = new JsonFactory();
     private static final CharSequence OPTIMIZED_TYPE = HttpHeaders.createOptimized(MEDIA_TYPE);
     private static final CharSequence EVENT_STREAM = HttpHeaders.createOptimized("text/event-stream");
     private static final long CLOSE_AFTER_MS = 500;
@@ -34,18 +40,20 @@ public final class ProblemAnswer {
 
     /** Builds the JSON body of an error response. REST endpoints use it too. */
     public static String body(ErrorCode code, String detail) {
-        StringBuilder out = new StringBuilder(256);
-        out.append("{\"type\":\"").append(type(code)).append("\",\"title\":");
-        quote(out, code.title());
-        out.append(",\"status\":").append(code.status()).append(",\"detail\":");
-        quote(out, detail);
-        return out.append(",\"code\":\"").append(code.code()).append("\"}\n").toString();
-    }
-
-    private static void quote(StringBuilder out, String text) {
-        out.append('"');
-        JsonStringEncoder.getInstance().quoteAsString(text, out);
-        out.append('"');
+        StringWriter out = new StringWriter(256);
+        try (JsonGenerator json = JSON.createGenerator(out)) {
+            json.writeStartObject();
+            json.writeStringField("type", type(code));
+            json.writeStringField("title", code.title());
+            json.writeNumberField("status", code.status());
+            json.writeStringField("detail", detail);
+            json.writeStringField("code", code.code());
+            json.writeEndObject();
+            json.writeRaw('\n');
+        } catch (IOException bug) {
+            throw new UncheckedIOException(bug);
+        }
+        return out.toString();
     }
 
     /** Returns the value of {@code Retry-After} in seconds, at least 1; or -1 if the header is to be omitted. */

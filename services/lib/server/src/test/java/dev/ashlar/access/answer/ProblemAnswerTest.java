@@ -50,6 +50,18 @@ class ProblemAnswerTest {
         join(vertx.close());
     }
 
+    @Test
+    void theBodyKeepsItsReleasedFieldsAndEscapes() {
+        String unescaped = "/é😀" + (char) 0x7f + (char) 0x2028;
+
+        String body = ProblemAnswer.body(ErrorCode.NOT_FOUND, "\"\\\b\f\n\t" + (char) 0x1b + unescaped);
+
+        assertThat(body)
+                .isEqualTo("{\"type\":\"https://ashlar.dev/problems/not_found\",\"title\":\""
+                        + ErrorCode.NOT_FOUND.title() + "\",\"status\":404,\"detail\":\"\\\"\\\\\\b\\f\\n\\t\\u001B"
+                        + unescaped + "\",\"code\":\"not_found\"}\n");
+    }
+
     /** Regression: an EventSource never connects again after a status other than 200. */
     @ParameterizedTest
     @EnumSource(

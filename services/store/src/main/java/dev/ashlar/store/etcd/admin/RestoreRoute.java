@@ -34,6 +34,7 @@ import dev.ashlar.etcd.server.FieldCount;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.store.api.Bodies;
+import dev.ashlar.store.api.JsonText;
 import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.etcd.adapter.EtcdBackends;
 import dev.ashlar.store.etcd.adapter.EtcdRoute;
@@ -144,13 +145,11 @@ class RestoreRoute {
                 ? ByteString.EMPTY
                 : rows.getRows(0).getKey().getKv().getKey();
         keyspace.compose(number -> leader.count(number, after))
-                .onSuccess(page -> calls.json(
-                        request,
-                        200,
-                        "{\"keys\":" + page.getKeys() + ",\"expiring_keys\":" + page.getExpiringKeys()
-                                + ",\"last_key\":\""
-                                + Base64.getEncoder()
-                                        .encodeToString(page.getLastKey().toByteArray()) + "\"}\n"))
+                .onSuccess(page -> calls.json(request, 200, JsonText.object(json -> {
+                    json.writeNumberField("keys", page.getKeys());
+                    json.writeNumberField("expiring_keys", page.getExpiringKeys());
+                    json.writeBinaryField("last_key", page.getLastKey().toByteArray());
+                })))
                 .onFailure(failed -> calls.fail(
                         request,
                         failed instanceof EtcdException refused && refused.error() == EtcdError.NOT_SERVED

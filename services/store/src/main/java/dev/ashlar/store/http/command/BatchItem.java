@@ -9,9 +9,9 @@ import com.fasterxml.jackson.core.JsonGenerator;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.api.JsonText;
 import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.http.JsonFields;
-import dev.ashlar.store.http.JsonText;
 import dev.ashlar.store.kv.command.FencingToken;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;

@@ -15,10 +15,10 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.api.Headers;
+import dev.ashlar.store.api.JsonText;
 import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.audit.AuditLog;
 import dev.ashlar.store.audit.KeySpan;
-import dev.ashlar.store.http.JsonText;
 import dev.ashlar.store.http.KeyScope;
 import dev.ashlar.store.http.KeyScopes;
 

@@ -9,8 +9,8 @@ import java.util.Set;
 import com.fasterxml.jackson.core.JsonGenerator;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.store.api.JsonText;
 import dev.ashlar.store.http.JsonFields;
-import dev.ashlar.store.http.JsonText;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.Precondition;

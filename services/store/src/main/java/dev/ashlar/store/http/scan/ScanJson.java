@@ -6,7 +6,7 @@ import java.util.Optional;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 
-import dev.ashlar.store.http.JsonText;
+import dev.ashlar.store.api.JsonText;
 import dev.ashlar.store.kv.KeyHistory;
 import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.kv.scan.ScanPage;

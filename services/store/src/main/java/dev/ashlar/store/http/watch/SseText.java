@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
-import dev.ashlar.store.http.JsonText;
+import dev.ashlar.store.api.JsonText;
 import dev.ashlar.store.kv.history.HistoryEvent;
 import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.watch.Filter;

@@ -1,4 +1,7 @@
-package dev.ashlar.store.http;
+package dev.ashlar.store.api;
+
+import java.util.Arrays;
+import java.util.Base64;
 
 import org.junit.jupiter.api.Test;
 
@@ -17,5 +20,14 @@ class JsonTextTest {
     void valuesAreBase64WithoutLineBreaks() {
         assertThat(JsonText.members(json -> json.writeBinaryField("value", new byte[301])))
                 .isEqualTo("\"value\":\"" + "A".repeat(402) + "==\"");
+    }
+
+    @Test
+    void bytesAreStandardBase64WithPaddingAndWithoutLineBreaks() {
+        byte[] key = new byte[1_000];
+        Arrays.fill(key, (byte) 0xfb);
+
+        assertThat(JsonText.object(json -> json.writeBinaryField("key", key)))
+                .isEqualTo("{\"key\":\"" + Base64.getEncoder().encodeToString(key) + "\"}\n");
     }
 }

@@ -1,4 +1,4 @@
-package dev.ashlar.store.http;
+package dev.ashlar.store.api;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
