@@ -1,6 +1,7 @@
 package dev.ashlar.store.api;
 
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 
 import dev.ashlar.access.call.CallPath;
@@ -19,10 +20,11 @@ public final class ShortRequests {
     private ShortRequests() {}
 
     /** Whether a request of this admission class is short. The query and the content type may be null. */
-    public static boolean isShort(AdmissionClass admission, String query, String contentType) {
+    public static boolean isShort(AdmissionClass admission, HttpMethod method, String query, String contentType) {
         return switch (admission) {
             case SHORT -> true;
-            case SHORT_UNLESS_WAITING -> !waits(query);
+            case SHORT_UNLESS_WAITING ->
+                !(method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD)) || !waits(query);
             case SHORT_UNLESS_STREAMED -> !Headers.isLines(contentType);
             case LONG, LARGE, RENEWAL -> false;
         };
@@ -31,17 +33,15 @@ public final class ShortRequests {
     /**
      * Whether a request is short and names no keyspace. A request in a keyspace is admitted once its keyspace is found.
      */
-    static boolean isShortWithoutKeyspace(HttpServerRequest request) {
-        return isShortWithoutKeyspace(request.path(), request.query(), request.getHeader(HttpHeaders.CONTENT_TYPE));
+    static boolean isShortWithoutKeyspace(HttpServerRequest request, String path) {
+        return isShortWithoutKeyspace(
+                request.method(), path, request.query(), request.getHeader(HttpHeaders.CONTENT_TYPE));
     }
 
-    /** Whether a request is short and names no keyspace. The path, the query and the content type may be null. */
-    static boolean isShortWithoutKeyspace(String path, String query, String contentType) {
-        if (path == null) {
-            return false;
-        }
+    /** Whether a request is short and names no keyspace. The query and the content type may be null. */
+    static boolean isShortWithoutKeyspace(HttpMethod method, String path, String query, String contentType) {
         CallPath call = CallPath.nearest(path);
-        return call.inKeyspace() != InKeyspace.ONLY && isShort(call.admission(), query, contentType);
+        return call.inKeyspace() != InKeyspace.ONLY && isShort(call.admission(), method, query, contentType);
     }
 
     /** Whether the parameter {@code wait}, decoded as the route decodes it, is above zero. */

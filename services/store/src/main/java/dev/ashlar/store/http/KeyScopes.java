@@ -170,8 +170,8 @@ public class KeyScopes {
         if (admission == AdmissionClass.RENEWAL) {
             return;
         }
-        boolean isShort =
-                ShortRequests.isShort(admission, request.query(), request.getHeader(HttpHeaders.CONTENT_TYPE));
+        boolean isShort = ShortRequests.isShort(
+                admission, request.method(), request.query(), request.getHeader(HttpHeaders.CONTENT_TYPE));
         Optional<Runnable> end = isShort ? load.tryHttpRequest(memory::latencyNanos) : load.tryHttpStream();
         memory.atEnd(end.orElseThrow(() -> overloaded(path.keyspace())));
     }

@@ -53,7 +53,7 @@ class BodyReaderTest {
                         new Admission(
                                 ConcurrencyLimits.fixed(budget),
                                 budget,
-                                request -> false,
+                                (_, _) -> false,
                                 "Peer",
                                 _ -> OptionalInt.empty())::handle);
         router.route().handler(routing -> {

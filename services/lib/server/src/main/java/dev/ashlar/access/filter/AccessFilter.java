@@ -208,7 +208,7 @@ public final class AccessFilter {
      *
      * @throws ApiException {@code invalid_argument} if the raw and the normalized path belong to different routes
      */
-    private static String path(RoutingContext routing) {
+    public static String path(RoutingContext routing) {
         String raw = routing.request().path();
         if (raw != null && KeyspacePath.plain(raw).startsWith(KEYS)) {
             return raw;

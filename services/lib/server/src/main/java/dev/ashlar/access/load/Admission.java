@@ -1,10 +1,9 @@
 package dev.ashlar.access.load;
 
-import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
@@ -39,21 +38,22 @@ public final class Admission {
     private final ConcurrencyLimits limits;
     private final Function<HttpServerRequest, OptionalInt> forwardedKeyspace;
     private final Budget budget;
-    private final Predicate<HttpServerRequest> counts;
+    private final BiPredicate<HttpServerRequest, String> counts;
     private final String peerHeader;
     private final LongAdder refused = new LongAdder();
 
     /**
      * Creates the admission control. The caller must register {@link #handle} as a route.
      *
-     * @param counts selects the short requests that count towards the limit; other requests have their own limits
+     * @param counts selects the short requests that count towards the limit, given the {@linkplain AccessFilter#path
+     *     path that the routes see}; other requests have their own limits
      * @param peerHeader the header that marks a forwarded request; ignored unless a peer sends it
      * @param forwardedKeyspace returns the keyspace that a peer's request targets, if that keyspace exists
      */
     public Admission(
             ConcurrencyLimits limits,
             Budget budget,
-            Predicate<HttpServerRequest> counts,
+            BiPredicate<HttpServerRequest, String> counts,
             String peerHeader,
             Function<HttpServerRequest, OptionalInt> forwardedKeyspace) {
         this.limits = limits;
@@ -76,14 +76,14 @@ public final class Admission {
             return;
         }
         ConnectionMemory memory = ConnectionMemory.of(connection.channel(), budget.defaultAccount());
-        String path = Objects.requireNonNullElse(request.path(), "");
+        String path = AccessFilter.path(routing);
         // The access filter lets only peers use the internal routes.
         boolean ofPeer = path.startsWith("/internal/");
         OptionalInt keyspace = ofPeer ? forwardedKeyspace.apply(request) : OptionalInt.empty();
         Account peers = keyspace.isPresent() ? budget.peers(keyspace.getAsInt()) : budget.peers();
         ConcurrencyLimit limit = limits.of(keyspace.orElse(0));
         memory.begin(request.response(), ofPeer ? peers : budget.defaultAccount(), ofPeer);
-        if (!counts.test(request)) {
+        if (!counts.test(request, path)) {
             if (mayBeLarge(path) && !memory.account().hasRoom(Resource.RESPONSE_BYTES)) {
                 refuse(routing, MemoryWait.refusal());
             } else {
