@@ -1,7 +1,5 @@
 package dev.ashlar.raft.transport;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.ashlar.raft.SnapshotFiles;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Golden test: the handshake and the stream of a snapshot as release 0.5.0 encodes them. */
 class ReleasedStreamsTest {

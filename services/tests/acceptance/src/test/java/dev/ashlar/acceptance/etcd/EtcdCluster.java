@@ -129,6 +129,15 @@ final class EtcdCluster implements AutoCloseable {
         return new EtcdCluster(LocalCluster.start(name, new ClusterSize(3, 1, 1), settings));
     }
 
+    /** Starts three stores with a lower {@code ASHLAR_VALUE_BYTES_MAX}. */
+    static EtcdCluster startWithValueLimit(String name, int bytesMax) {
+        Settings settings = (process, environment) -> {
+            SETTINGS.apply(process, environment);
+            environment.put("ASHLAR_VALUE_BYTES_MAX", Integer.toString(bytesMax));
+        };
+        return new EtcdCluster(LocalCluster.start(name, new ClusterSize(3, 1, 1), settings));
+    }
+
     /** Starts three stores. */
     static EtcdCluster start(String name) {
         return start(name, 3);

@@ -61,6 +61,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class MigrateTest {
     private static final int MIB = Integer.getInteger("ashlar.migrate.mib", 16);
     private static final int KEYS_PER_MIB = 128;
+    private static final int VALUE_BYTES_MAX = 1_000;
     private static final long PEAK_MIB_MAX = 450;
     private static final String LEASE = "4711";
     private static final String ALL = "'key':'AA==','range_end':'AA=='";
@@ -136,7 +137,9 @@ class MigrateTest {
     @BeforeAll
     void startCluster() {
         Guide.program("ETCD");
-        cluster = EtcdCluster.start("migrate").finalized().cluster();
+        cluster = EtcdCluster.startWithValueLimit("migrate", VALUE_BYTES_MAX)
+                .finalized()
+                .cluster();
         ServerProcess leader = cluster.leaderOf("any");
         follower = cluster.stores().stream()
                 .filter(store -> store != leader)
@@ -419,6 +422,22 @@ class MigrateTest {
                 keyspace("team-a").call("auth/authenticate", "{'name':'" + user + "','password':'" + password + "'}");
         assertThat(login.has("token")).as(login.toString()).isTrue();
         return new Side(new HostClient("team-a", login.get("token").asText()), follower.etcdPort());
+    }
+
+    @Test
+    void aMigrationCopiesValuesThatExceedTheLimitForClients() {
+        try (StockEtcd stock = new StockEtcd(directory.resolve("etcd"), "migrate/large")) {
+            String value = "v".repeat(VALUE_BYTES_MAX + 1);
+            String path = "/v1/keyspaces/large/kv/a";
+            new Side(stock).put("a", value);
+
+            Ran ran = migrate(stock, "--keyspace", "large", "--cutover");
+
+            assertThat(ran.exit()).as(ran.output()).isZero();
+            assertThat(send("GET", path, new byte[0]).body()).isEqualTo(value);
+            assertThat(send("PUT", path, new byte[VALUE_BYTES_MAX + 1]).statusCode())
+                    .isEqualTo(413);
+        }
     }
 
     private Ran migrate(StockEtcd stock, String... options) {
