@@ -97,6 +97,13 @@ public interface CoordinatorConfig {
     @WithDefault("false")
     boolean automaticRollout();
 
+    /**
+     * Whether a new cluster waits for {@code ashlar restore} instead of forming empty, so that it can start from a
+     * checkpoint. It has no effect once the cluster has shards.
+     */
+    @WithDefault("false")
+    boolean awaitRestore();
+
     /** Free disk space below which the coordinator stops writing, in bytes. */
     @WithDefault("33554432")
     long minFreeBytes();

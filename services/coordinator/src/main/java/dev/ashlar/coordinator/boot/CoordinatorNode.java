@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.boot;
 
+import dev.ashlar.common.cluster.SeedState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -74,6 +75,7 @@ public class CoordinatorNode {
     private static final Logger LOG = Logger.getLogger(CoordinatorNode.class);
     private static final int EXIT_STOPPED = 3;
     private static final long TICK_MS = 500;
+    private static final long SEEDING_TICK_MS = 50;
     private static final long ASK_TIMEOUT_MS = 10_000;
     private static final long ASK_EVERY_MS = 5_000;
     private static final long ASK_URGENTLY_EVERY_MS = 1_000;
@@ -352,6 +354,7 @@ public class CoordinatorNode {
                 int newest = DataDirectory.newestFormat();
                 running.control().coordinatorsRead(membersBelow(newest).isEmpty() ? newest : 0);
                 running.control().tick();
+hurrySeeding();
                 running.control().coordinatorsSilent(silentMembers());
                 recordCrashes();
                 changeMembers();
@@ -367,6 +370,16 @@ public class CoordinatorNode {
         }
     }
 
+    /** Each step of adding a replica waits for a tick, and the keys of a seeded cluster are closed meanwhile. */
+    private void hurrySeeding() {
+        SeedState seeding = running.control().seeding();
+        if ((seeding == SeedState.COPYING || seeding == SeedState.RECEIVING) && !loop.isShutdown()) {
+            for (long afterMs = SEEDING_TICK_MS; afterMs < TICK_MS; afterMs += SEEDING_TICK_MS) {
+                var unused = loop.schedule(running.control()::tick, afterMs, TimeUnit.MILLISECONDS);
+            }
+        }
+    }
+
     private void startGroup() throws IOException, InterruptedException {
         if (content.formation().isEmpty()) {
             decideFormation();
@@ -378,13 +391,14 @@ public class CoordinatorNode {
             try {
                 running = GroupStart.start(vertx, config, directory, file, content, peers, access);
                 waitingFor = "";
-                if (config.automaticRollout()) {
+running.control().awaitRestore(config.awaitRestore());
+if (config.automaticRollout()) {
                     rollouts = Optional.of(RolloutLoop.start(
                             vertx,
                             access,
                             json,
                             running.control(),
-                            running.formation().clusterId()));
+                            running.formation().clusterId(), config.awaitRestore()));
                 }
             } catch (StateDamagedException damaged) {
                 exitToRejoin(damaged.getMessage());

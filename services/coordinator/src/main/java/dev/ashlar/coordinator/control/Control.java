@@ -1,5 +1,9 @@
 package dev.ashlar.coordinator.control;
 
+import java.util.HashMap;
+import dev.ashlar.coordinator.placement.InitialPlacement;
+import dev.ashlar.common.cluster.SeedState;
+import dev.ashlar.coordinator.placement.Seeding;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -75,6 +79,7 @@ public final class Control {
 
     private boolean paused;
     private volatile int formatOfCoordinators;
+    private volatile boolean awaitsRestore;
     private volatile Predicate<String> delaysPlacement = store -> false;
 
     /**
@@ -159,8 +164,10 @@ public final class Control {
             }
         }
         long nowMs = monotonicMs.getAsLong();
-        leading.observations().onHeartbeat(state, id, beat, nowMs);
-        beat.results().forEach(result -> recordResult(leading, state, id, result));
+        leading.seeds().put(id, SeedState.of(beat.seed()));
+leading.observations().onHeartbeat(state, id, beat, nowMs);
+        
+beat.results().forEach(result -> recordResult(leading, state, id, result));
         StorePhases phases = phases(leading, nowMs);
         for (StoreEvent notice : leading.newNotices(id, beat)) {
             // A process reports one crash at most, which the previous leader may have recorded.
@@ -173,12 +180,13 @@ public final class Control {
         NumberedView view =
                 leading.view(ClusterViews.shards(state, observed, nowMs), ClusterViews.stores(state, phases));
         boolean known = view.number() == beat.view();
+Seeding seeding = seeding(leading, observed, nowMs);
         return new HeartbeatResponse(
                 false,
                 state.meta().mapEpoch(),
                 known ? List.of() : view.shards(),
                 known ? List.of() : view.stores(),
-                StoreOrders.ordersFor(id, state, observed, nowMs),
+                StoreOrders.ordersFor(id, state, observed, nowMs).stream().map(order -> seeding.order(order, id, state)).toList(),
                 state.meta().formatVersion(),
                 view.number());
     }
@@ -307,7 +315,12 @@ public final class Control {
                         state, observed, leading.stops().handedOver(state), repairAfterMs, nowMs, wallMs.getAsLong()))
                 : List.of(initialize);
         if (state.initialized()) {
-            commands.removeIf(command -> command instanceof ClusterCommand.PlaceShards && isPlacementDelayed(state));
+            Optional<ClusterCommand> placement = commands.stream()
+                    .filter(command -> command instanceof ClusterCommand.PlaceShards && !isPlacementDelayed(state))
+                    .findFirst()
+                    .flatMap(ordinary -> seeding(leading, observed, nowMs).placement((ClusterCommand.PlaceShards) ordinary));
+            commands.removeIf(ClusterCommand.PlaceShards.class::isInstance);
+            placement.ifPresent(commands::add);
             commands.addAll(damageEvents(leading, state, observed));
             commands.replaceAll(command -> withCause(command, state, leading, nowMs));
         }
@@ -354,6 +367,28 @@ public final class Control {
     /** Delays the first placement of a new cluster's shards while a store with a matching name is up. */
     public void delayPlacementFor(Predicate<String> stores) {
         delaysPlacement = stores;
+    }
+
+    /** Sets whether a new cluster waits for a restore, instead of forming empty. */
+    public void awaitRestore(boolean awaits) {
+        awaitsRestore = awaits;
+    }
+
+    /** The progress of a seeding; unknown when this coordinator does not lead. */
+    public SeedState seeding() {
+        ClusterState state = group.state();
+        long nowMs = monotonicMs.getAsLong();
+        return session().map(leading -> {
+            Observed observed = leading.observations().snapshot();
+            boolean mayPlace = InitialPlacement.decide(state, observed, nowMs, 0).isPresent() && !isPlacementDelayed(state);
+            return seeding(leading, observed, nowMs).state(state, mayPlace);
+        }).orElse(SeedState.UNKNOWN);
+    }
+
+    private Seeding seeding(Session leading, Observed observed, long nowMs) {
+        Map<StoreId, SeedState> reports = new HashMap<>(leading.seeds());
+        reports.keySet().removeIf(store -> observed.store(store).filter(seen -> seen.freshAt(nowMs)).isEmpty());
+        return new Seeding(awaitsRestore, reports);
     }
 
     private boolean isPlacementDelayed(ClusterState state) {

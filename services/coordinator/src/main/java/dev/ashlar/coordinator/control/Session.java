@@ -1,5 +1,7 @@
 package dev.ashlar.coordinator.control;
 
+import java.util.concurrent.ConcurrentHashMap;
+import dev.ashlar.common.cluster.SeedState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -37,7 +39,8 @@ final class Session {
     private final Set<String> reportedStops = new HashSet<>();
     private final Map<String, String> reportedCrashes = new HashMap<>();
     private final Map<StoreId, LastNotice> lastNotices = new HashMap<>();
-    private List<String> silentCoordinators = List.of();
+    private final Map<StoreId, SeedState> seeds = new ConcurrentHashMap<>();
+private List<String> silentCoordinators = List.of();
     private NumberedView view;
     private CompletableFuture<Void> inFlight = CompletableFuture.completedFuture(null);
 
@@ -68,6 +71,11 @@ final class Session {
                 .toList();
         silentCoordinators = List.copyOf(silentNow);
         return changed;
+    }
+
+    /** The seed that each store has reported last. */
+    Map<StoreId, SeedState> seeds() {
+        return seeds;
     }
 
     Stops stops() {

@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.http;
 
+import dev.ashlar.common.cluster.SeedState;
 import java.util.concurrent.CompletionStage;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
@@ -65,7 +66,9 @@ public class InternalResource {
     @Path("/stores/heartbeat")
     public HeartbeatResponse heartbeat(HeartbeatRequest beat) {
         HeartbeatRequest valid = Checks.valid(beat);
-        return control().heartbeat(valid).with(cluster.view());
+        // Before the map is read: a store must never hear that the cluster has formed, and lack its shards.
+        SeedState seeding = control().seeding();
+        return control().heartbeat(valid).with(cluster.view(), seeding);
     }
 
     /**

@@ -37,6 +37,9 @@ public final class RolloutLoop {
     /** How long a new cluster waits to learn whether its disks must grow. It has to form without the API server too. */
     private static final long FIRST_READ_MS = 30_000;
 
+    /** Annotation of the stores' StatefulSet, so that removing it restarts no pod. */
+    private static final String AWAIT_RESTORE = "ashlar.dev/await-restore";
+
     private static final String REPLACED =
             "The stores' StatefulSet was replaced. The stores restart together, once the old pods have ended.";
 
@@ -49,6 +52,7 @@ public final class RolloutLoop {
     private final Vertx vertx;
     private final ObjectMapper json;
     private final Sampler sampler;
+private final boolean awaitsRestore;
     private final Thread thread = Thread.ofPlatform().daemon().name("rollout").unstarted(this::run);
     private volatile Optional<Report> report = Optional.empty();
     private Optional<Running> running = Optional.empty();
@@ -57,8 +61,9 @@ public final class RolloutLoop {
     private long writtenMs;
     private long transferredMs;
 
-    private RolloutLoop(Vertx vertx, Access access, ObjectMapper json, Control control, String clusterId) {
-        this.control = control;
+    private RolloutLoop(Vertx vertx, Access access, ObjectMapper json, Control control, String clusterId, boolean awaitsRestore) {
+this.awaitsRestore = awaitsRestore;
+this.control = control;
         this.vertx = vertx;
         this.json = json;
         this.sampler = new Sampler(new Probes(vertx, access, json, clusterId));
@@ -66,9 +71,10 @@ public final class RolloutLoop {
         this.transferredMs = control.nowMs();
     }
 
-    public static RolloutLoop start(Vertx vertx, Access access, ObjectMapper json, Control control, String clusterId) {
-        RolloutLoop loop = new RolloutLoop(vertx, access, json, control, clusterId);
-        loop.awaitFirstRead();
+    /** @param awaitsRestore whether a new cluster waits for a restore without the annotation too */
+public static RolloutLoop start(Vertx vertx, Access access, ObjectMapper json, Control control, String clusterId, boolean awaitsRestore) {
+        RolloutLoop loop = new RolloutLoop(vertx, access, json, control, clusterId, awaitsRestore);
+loop.awaitFirstRead();
         loop.thread.start();
         return loop;
     }
@@ -130,7 +136,8 @@ public final class RolloutLoop {
                 return true;
             }
             if (found.isPresent()) {
-                JsonNode set = growDisks(kubernetes, disks, found.get());
+                control.awaitRestore(awaitsRestore || "true".equals(Resources.annotations(found.get()).get(AWAIT_RESTORE)));
+JsonNode set = growDisks(kubernetes, disks, found.get());
                 if (StatefulSets.isAutomatic(set)) {
                     set = kubernetes.disown(set);
                     return !StatefulSets.isObserved(set)

@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.view;
 
+import dev.ashlar.common.cluster.SeedState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +79,18 @@ public record Health(String word, List<String> problems) {
         List<String> all = new ArrayList<>(outages);
         all.addAll(problems);
         return new Health(!outages.isEmpty() ? "unavailable" : problems.isEmpty() ? "ok" : "degraded", all);
+    }
+
+    /** This health with the state of a seeding, if that keeps the cluster from serving. */
+    public Health during(SeedState seeding) {
+        return switch (seeding) {
+            case WAITING -> new Health(word, List.of("waiting for a restore: run `ashlar restore`, or see the log of the Job restore."
+                    + " To start empty, remove the component restore or ASHLAR_AWAIT_RESTORE"));
+            case RECEIVING, STAGED -> new Health(word, List.of("waiting for a restore: a store is being seeded from a checkpoint"));
+            case LOST -> plus(List.of("a disk was lost before the restored data had all its replicas: the cluster needs empty"
+                    + " disks, and then the same restore"));
+            default -> this;
+        };
     }
 
     /** This health with a problem for each process that does not simply serve, unless it has one for that already. */

@@ -463,7 +463,12 @@ class CoordinatorAloneTest {
             long minFreeBytes)
             implements CoordinatorConfig {
         @Override
-        public boolean automaticRollout() {
+public boolean awaitRestore() {
+return false;
+}
+
+@Override
+public boolean automaticRollout() {
             return false;
         }
 

@@ -23,6 +23,12 @@ public interface RaftHost extends AutoCloseable {
             throws IOException;
 
     /**
+     * Records a new group whose only voter has a durable state with the entries up to an index, so that {@link #start}
+     * continues from there. Every later member gets a snapshot. Completes when the record is durable.
+     */
+    CompletableFuture<Void> seed(int groupId, Member local, long index) throws IOException;
+
+    /**
      * Starts a stored replica whose state is too damaged to be opened. It only votes and stores entries, until it is
      * destroyed.
      */

@@ -32,7 +32,7 @@ public class StoreStart {
 
     /** Whether the replicas of this store have caught up since the process started. */
     public boolean hasCaughtUp() {
-        return readiness.waitingFor().isEmpty();
+        return readiness.waitingFor().isEmpty() && !map.state().map().isEmpty();
     }
 
     /** Whether the store still waits for the keyspaces that were declared at its start. */

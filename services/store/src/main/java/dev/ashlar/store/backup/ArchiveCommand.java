@@ -1,5 +1,6 @@
 package dev.ashlar.store.backup;
 
+import dev.ashlar.backup.file.Backup;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.DirectoryStream;
@@ -28,10 +29,12 @@ final class ArchiveCommand {
     private static final String JOB_FILES = "point-in-time-*";
 
     private final RecoverArguments arguments;
-    private final PrintStream out;
+    private final BackupOutput.Form form;
+private final PrintStream out;
     private final PrintStream err;
 
-    ArchiveCommand(RecoverArguments arguments, PrintStream out, PrintStream err) {
+    ArchiveCommand(RecoverArguments arguments, BackupOutput.Form form, PrintStream out, PrintStream err) {
+this.form = form;
         this.arguments = arguments;
         this.out = out;
         this.err = err;
@@ -96,7 +99,7 @@ final class ArchiveCommand {
 
     private void recover(Archive archive, RecoveryTarget target, Path work, Duration progressEvery) throws IOException {
         target.recover(
-                from -> new ArchiveRecovery(archive, from, arguments.excluded(), err::println, progressEvery)
+                from -> new ArchiveRecovery(archive, from, form, err::println, progressEvery)
                         .run(arguments.output().orElseThrow(), work),
                 warning -> err.println("warning: " + warning));
     }
@@ -108,8 +111,8 @@ final class ArchiveCommand {
         return RecoveryTarget.of(archive.wholeCatalog(), arguments.at().orElseThrow(), arguments.timeline());
     }
 
-    private Contents verify(Path output, Progress progress) throws IOException {
-        Contents contents = Contents.verify(output, progress);
+    private Backup verify(Path output, Progress progress) throws IOException {
+        Backup contents = Backup.verify(output, progress);
         err.println(output + ": verified; the state of "
                 + Times.text(contents.header().createdMs()) + ", with "
                 + contents.allKeys() + " keys"

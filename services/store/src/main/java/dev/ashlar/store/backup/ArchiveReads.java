@@ -1,5 +1,6 @@
 package dev.ashlar.store.backup;
 
+import dev.ashlar.store.kv.KvStateMachine;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -123,13 +124,22 @@ final class ArchiveReads {
         }
     }
 
-    /** Writes a checkpoint with every entry that was committed before the call, and returns its index. */
-    long writeCheckpoint(Replica replica, OutputStream out) throws IOException {
+    /**
+     * Writes a checkpoint with every entry that was committed before the call, and returns its index.
+     *
+     * @param isBackup whether the checkpoint's manifest follows, and an unfinished restore refuses it
+     */
+    long writeCheckpoint(Replica replica, boolean isBackup, OutputStream out) throws IOException {
         if (!replica.mayAnswerReads()) {
             throw LeaderWait.noLeader(replica.shard(), "the replica on this store is damaged, or does not vote yet");
         }
         checkDiskSpace();
         ShardSections.confirm(replica, Scope.ALL);
+        if (isBackup) {
+            try (KvView view = replica.kv().view()) {
+                ShardExport.checkThatNothingIsRestored(view);
+            }
+        }
         try (SnapshotFiles files = replica.group().checkpoint()) {
             SnapshotStream.write(files, new FilterOutputStream(out) {
                 @Override
@@ -138,6 +148,12 @@ final class ArchiveReads {
                     out.write(bytes, offset, length);
                 }
             });
+            if (isBackup) {
+                // Opening changes the directory, so the manifest comes last.
+                try (OfflineStates states = new OfflineStates(); KvStateMachine state = states.open(files.directory())) {
+                    OfflineStates.manifest(state, replica.shard()).writeTo(out);
+                }
+            }
             return files.index();
         }
     }

@@ -46,7 +46,7 @@ final class ArchiveRecovery {
 
     private final Archive archive;
     private final RecoveryTarget target;
-    private final ExcludedKeyspaces excluded;
+    private final BackupOutput.Form form;
     private final Consumer<String> out;
     private final long progressNanos;
     private long printedNanos = System.nanoTime();
@@ -55,12 +55,11 @@ final class ArchiveRecovery {
     ArchiveRecovery(
             Archive archive,
             RecoveryTarget target,
-            ExcludedKeyspaces excluded,
-            Consumer<String> out,
+            BackupOutput.Form form, Consumer<String> out,
             Duration progressEvery) {
         this.archive = archive;
         this.target = target;
-        this.excluded = excluded;
+        this.form = form;
         this.out = out;
         this.progressNanos = progressEvery.toNanos();
     }
@@ -85,7 +84,7 @@ final class ArchiveRecovery {
                 RocksResources resources = new RocksResources(RocksResources.Budget.of(CACHE_BYTES, CACHE_BYTES))) {
             BackupHeader header =
                     new BackupHeader(base.chain().clusterId(), cut.answeredMs(), RecoverCommand.WORD, base.shards());
-            var unused = BackupOutput.write(output, header, excluded, out, backup -> {
+            var unused = BackupOutput.write(output, header, form, out, backup -> {
                 for (int first = 0; first < base.shards(); first += SHARDS_AT_ONCE) {
                     SortedMap<Integer, ShardReplay> shards = new TreeMap<>();
                     Path directory = scratch.resolve("from-" + first);

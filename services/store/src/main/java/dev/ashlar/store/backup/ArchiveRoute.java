@@ -47,13 +47,15 @@ import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * The routes of the archiver, below {@code /v1/archive}. A store responds from its own replica and forwards nothing.
+ * The routes of the archiver and of {@code ashlar backup --checkpoint}, below {@code /v1/archive}.
+ * A store responds from its own replica and forwards nothing.
  * Each request names its cluster, so that an archive never mixes two clusters that had the same addresses.
  */
 @Singleton
 public class ArchiveRoute {
 
     private static final String CLUSTER = "cluster";
+    private static final String MANIFEST = "manifest";
     private static final int FORMAT_MIN = 4;
 
     /** The largest number that every JSON parser reads exactly. */
@@ -117,7 +119,7 @@ public class ArchiveRoute {
         route(router, HttpCall.ARCHIVE_REPORT, Set.of(CLUSTER, "from", "to", "gaps"), this::report);
         route(router, HttpCall.ARCHIVE_MARK, Set.of(CLUSTER, "now"), this::mark);
         route(router, HttpCall.ARCHIVE_ENTRIES, Set.of(CLUSTER, "after", "until"), this::entries);
-        route(router, HttpCall.ARCHIVE_CHECKPOINT, Set.of(CLUSTER), this::checkpoint);
+        route(router, HttpCall.ARCHIVE_CHECKPOINT, Set.of(CLUSTER, MANIFEST), this::checkpoint);
     }
 
     @PreDestroy
@@ -134,7 +136,7 @@ public class ArchiveRoute {
             try {
                 RouteSupport.checkMethod(request, path, path.template());
                 QueryString query = QueryString.parse(request.query(), parameters);
-                checkCluster(query.text(CLUSTER));
+                checkCluster(query.text(CLUSTER), query.flag(MANIFEST));
                 request.response().putHeader(Headers.SERVED_BY, membership.name());
                 handler.accept(routing, query);
             } catch (ApiException refused) {
@@ -143,11 +145,11 @@ public class ArchiveRoute {
         });
     }
 
-    private void checkCluster(String named) {
+    private void checkCluster(String named, boolean isBackup) {
         if (named.isEmpty()) {
             throw new ApiException(ErrorCode.INVALID_ARGUMENT, "parameter 'cluster' must have the id of the cluster");
         }
-        if (!config.logReserve()) {
+        if (!isBackup && !config.logReserve()) {
             throw new ApiException(
                     ErrorCode.CONFLICT,
                     "this store keeps no entries for an archiver: set ASHLAR_LOG_RESERVE=true on all stores");
@@ -155,7 +157,7 @@ public class ArchiveRoute {
         if (!named.equals(map.state().clusterId())) {
             throw new ApiException(ErrorCode.CONFLICT, "this store is not a member of that cluster");
         }
-        start.requireFormat(FORMAT_MIN, "archiving needs data format " + FORMAT_MIN + ": run `ashlar finalize`");
+        start.requireFormat(FORMAT_MIN, (isBackup ? "a checkpoint" : "archiving") + " needs data format " + FORMAT_MIN + ": run `ashlar finalize`");
     }
 
     private void report(RoutingContext routing, QueryString query) {
@@ -214,10 +216,12 @@ public class ArchiveRoute {
     private void checkpoint(RoutingContext routing, QueryString query) {
         Replica replica = replica(routing);
         Actor actor = audit.actor(routing.request());
+        boolean isBackup = query.flag(MANIFEST);
         send(routing, checkpoints, new Pace(config.backupBytesPerSecond().orElse(Long.MAX_VALUE)), out -> {
-            long index = reads.writeCheckpoint(replica, out);
+            long index = reads.writeCheckpoint(replica, isBackup, out);
+            // The alerts and the dashboard take the last backup_sent for the newest complete backup.
             audit.event(
-                    "checkpoint_sent",
+                    isBackup && replica.shard() == map.shards() - 1 ? "backup_sent" : "checkpoint_sent",
                     actor,
                     "a checkpoint of shard " + replica.shard() + " at index " + index + " was sent");
         });

@@ -1,5 +1,12 @@
 package dev.ashlar.store.backup;
 
+import java.util.ArrayList;
+import dev.ashlar.common.backup.CheckpointFile;
+import java.io.FilterOutputStream;
+import dev.ashlar.store.kv.KvStateMachine;
+import java.util.function.LongConsumer;
+import dev.ashlar.common.backup.ShardManifest;
+import dev.ashlar.raft.SnapshotFiles;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -7,6 +14,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import dev.ashlar.raft.transport.SnapshotStream;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -27,23 +35,75 @@ final class BackupOutput {
         void write(BackupOutput backup) throws IOException;
     }
 
+    /** @param isCheckpoint whether the file is a checkpoint, which excludes nothing */
+    record Form(ExcludedKeyspaces excluded, boolean isCheckpoint) {}
+
     private final OutputStream file;
     private final BackupHeader header;
-    private final ExcludedKeyspaces excluded;
+    private final Form form;
+private final List<ShardSummary> summaries = new ArrayList<>();
     private final Consumer<String> warnings;
-    /** Null before the first shard. */
+    /** Null before the first shard, and for a checkpoint. */
     private BackupWriter writer;
 
     /** @param header that of a complete backup */
-    BackupOutput(OutputStream file, BackupHeader header, ExcludedKeyspaces excluded, Consumer<String> warnings) {
+    BackupOutput(OutputStream file, BackupHeader header, Form form, Consumer<String> warnings) {
         this.file = file;
         this.header = header;
-        this.excluded = excluded;
+        this.form = form;
         this.warnings = warnings;
     }
 
-    /** Writes the next shard. The header waits for shard 0, which says whether the excluded keyspaces exist. */
-    ShardSummary shard(KvView view, int shard, boolean compact, UnaryOperator<OutputStream> filter) throws IOException {
+    /**
+     * Writes the next shard.
+     *
+     * @param written receives the number of bytes after each write
+     */
+    ShardSummary shard(KvStateMachine state, int shard, LongConsumer written) throws IOException {
+        if (form.isCheckpoint()) {
+            summaries.add(checkpoint(state, shard, counting(file, written)));
+        } else {
+            try (KvView view = state.reader().view()) {
+                // Release 0.1.0 cannot read the compact form, and can still serve a cluster without a key table.
+                summaries.add(section(view, shard, state.reader().keyTable().exists(), written));
+            }
+        }
+        return summaries.getLast();
+    }
+
+    private ShardSummary checkpoint(KvStateMachine state, int shard, OutputStream out) throws IOException {
+        ShardManifest manifest = OfflineStates.manifest(state, shard);
+        if (shard == 0) {
+            CheckpointFile.writeHeader(out, header);
+        }
+        try (SnapshotFiles files = state.snapshot()) {
+            SnapshotStream.write(files, out);
+        }
+        manifest.writeTo(out);
+        return new ShardSummary(shard, manifest.revision(), manifest.keys(), 0, "");
+    }
+
+    private static OutputStream counting(OutputStream to, LongConsumer written) {
+        return new FilterOutputStream(to) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                out.write(bytes, offset, length);
+                written.accept(length);
+            }
+        };
+    }
+
+    private List<ShardSummary> finish() throws IOException {
+        if (form.isCheckpoint()) {
+            CheckpointFile.writeEnd(file, header);
+            return summaries;
+        }
+        return writer.finish();
+    }
+
+    /** The header waits for shard 0, which says whether the excluded keyspaces exist. */
+    private ShardSummary section(KvView view, int shard, boolean compact, LongConsumer written) throws IOException {
+        ExcludedKeyspaces excluded = form.excluded();
         if (writer == null) {
             ExcludedKeyspaces lacking = excluded.among(view.keyspaces().getKeyspacesList().stream()
                     .map(KeyspaceEntry::getName)
@@ -55,7 +115,7 @@ final class BackupOutput {
                             header.clusterId(), header.createdMs(), lacking.after(header.version()), header.shards()));
         }
         return writer.shard(out ->
-                ShardExport.write(view, shard, new ShardExport.Form(compact, true, excluded), filter.apply(out)));
+                ShardExport.write(view, shard, new ShardExport.Form(compact, true, excluded), counting(out, written)));
     }
 
     static void checkAbsent(Path output) throws IOException {
@@ -65,16 +125,16 @@ final class BackupOutput {
     }
 
     static List<ShardSummary> write(
-            Path output, BackupHeader header, ExcludedKeyspaces excluded, Consumer<String> warnings, Shards shards)
+            Path output, BackupHeader header, Form form, Consumer<String> warnings, Shards shards)
             throws IOException {
         Path part = Download.part(output);
         part.toFile().deleteOnExit(); // for Ctrl-C
         try {
             List<ShardSummary> summaries;
             try (OutputStream file = new BufferedOutputStream(Files.newOutputStream(part), 1 << 20)) {
-                BackupOutput backup = new BackupOutput(file, header, excluded, warnings);
+                BackupOutput backup = new BackupOutput(file, header, form, warnings);
                 shards.write(backup);
-                summaries = backup.writer.finish();
+                summaries = backup.finish();
             }
             try (FileChannel synced = FileChannel.open(part, StandardOpenOption.WRITE)) {
                 synced.force(true);

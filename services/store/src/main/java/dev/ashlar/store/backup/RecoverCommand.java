@@ -1,5 +1,6 @@
 package dev.ashlar.store.backup;
 
+import dev.ashlar.backup.file.Progress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -24,7 +25,7 @@ import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.common.error.ApiException;
 
 /**
- * The store's program with the argument {@code recover}: makes a backup from disks or from an archive, and ends without a
+ * The store's program with the argument {@code recover}: makes a backup from disks, an archive or a checkpoint, and ends without a
  * server. So the image that is on every node is all that a recovery needs.
  */
 public final class RecoverCommand {
@@ -62,14 +63,14 @@ public final class RecoverCommand {
             return USAGE;
         }
         try {
+            List<Path> paths = arguments.isOfArchive() ? List.of() : arguments.sources().stream().map(Path::of).toList();
+            BackupOutput.Form form = new BackupOutput.Form(arguments.excluded(), arguments.endsInCheckpoint(environment));
             if (arguments.isOfArchive()) {
-                new ArchiveCommand(arguments, out, err).run(environment);
+                new ArchiveCommand(arguments, form, out, err).run(environment);
+            } else if (paths.size() == 1 && Files.isRegularFile(paths.getFirst()) && !form.isCheckpoint()) {
+                CheckpointConversion.run(paths.getFirst(), arguments.output().orElseThrow(), form.excluded(), Progress.onTerminal(err, "convert"), err::println);
             } else {
-                fromDisks(
-                        arguments.sources().stream().map(Path::of).toList(),
-                        arguments.output().orElseThrow(),
-                        arguments.excluded(),
-                        err);
+                fromDisks(paths, arguments.output().orElseThrow(), form, err);
             }
             return 0;
         } catch (IOException | StartRefusedException | ApiException failed) {
@@ -81,12 +82,12 @@ public final class RecoverCommand {
         }
     }
 
-    private static void fromDisks(List<Path> disks, Path output, ExcludedKeyspaces excluded, PrintStream err)
+    private static void fromDisks(List<Path> disks, Path output, BackupOutput.Form form, PrintStream err)
             throws IOException {
-        List<ShardSummary> shards = new Recovery(JSON, WORD, excluded, err::println).run(disks, output);
+        List<ShardSummary> shards = new Recovery(JSON, WORD, form, err::println).run(disks, output);
         ExcludedKeyspaces lacking;
         try (InputStream in = Files.newInputStream(output)) {
-            lacking = ExcludedKeyspaces.of(new BackupReader(in).header());
+            lacking = ExcludedKeyspaces.of(BackupReader.headerOf(in));
         }
         err.println(
                 output + ": " + shards.stream().mapToLong(ShardSummary::items).sum() + " keys of " + shards.size()

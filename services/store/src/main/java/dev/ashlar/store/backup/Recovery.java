@@ -46,14 +46,14 @@ public final class Recovery {
 
     private final ObjectMapper json;
     private final String version;
-    private final ExcludedKeyspaces excluded;
+    private final BackupOutput.Form form;
     private final Consumer<String> progress;
 
     /** @param progress told a line for each shard, and what else a person should know */
-    public Recovery(ObjectMapper json, String version, ExcludedKeyspaces excluded, Consumer<String> progress) {
+    Recovery(ObjectMapper json, String version, BackupOutput.Form form, Consumer<String> progress) {
         this.json = json;
         this.version = version;
-        this.excluded = excluded;
+        this.form = form;
         this.progress = progress;
     }
 
@@ -118,7 +118,7 @@ public final class Recovery {
                     + " are on none of these disks: name further disks with --from; nothing was written");
         }
         BackupHeader header = new BackupHeader(map.clusterId(), System.currentTimeMillis(), version, map.shards());
-        return BackupOutput.write(output, header, excluded, progress, backup -> {
+        return BackupOutput.write(output, header, form, progress, backup -> {
             for (int shard = 0; shard < map.shards(); shard++) {
                 shard(shard, found.get(shard), resources, backup);
             }
@@ -172,17 +172,13 @@ public final class Recovery {
                         "shard " + shard + ": the state of " + best.replica().nodeId() + " ends at index "
                                 + machine.appliedIndex() + ", but its log says that it went to " + furthest.index());
             }
-            try (KvView view = machine.reader().view()) {
-                // Release 0.1.0 cannot read the compact form, and can still serve a cluster without a key table.
-                ShardSummary summary =
-                        backup.shard(view, shard, machine.reader().keyTable().exists(), out -> out);
-                progress.accept("shard " + shard + ": " + summary.items() + " keys at revision " + summary.revision()
+ShardSummary summary = backup.shard(machine, shard, _ -> {});
+progress.accept("shard " + shard + ": " + summary.items() + " keys at revision " + summary.revision()
                         + ", from " + best.replica().nodeId()
                         + (best.disk().replay().isLearner(shard) ? " (a learner: it may be far behind)" : "")
                         + ", log end "
                         + best.tail().index() + " of term "
                         + best.tail().term() + ", " + replayed + " entries replayed");
-            }
         } finally {
             machine.close();
         }

@@ -94,7 +94,7 @@ public final class ShardExport {
      * Whether a keyspace is deleted, or is being migrated from an etcd, which still has its data. One team's migration must not
      * stop the backups of all others.
      */
-    private static boolean isLeftOut(KvView view, KeyspaceEntry entry) throws IOException {
+    static boolean isLeftOut(KvView view, KeyspaceEntry entry) throws IOException {
         return entry.getName().isEmpty()
                 || (entry.getNumber() != Keyspaces.DEFAULT && view.isBeingCopied(entry.getNumber()));
     }
@@ -170,6 +170,11 @@ public final class ShardExport {
         }
     }
 
+    static void checkThatNothingIsRestored(KvView view) throws IOException {
+        checkThatClusterIsNotRestored(view);
+        checkThatNoKeyspaceIsRestored(view, view.keyspaces(), ExcludedKeyspaces.NONE);
+    }
+
     /** Fails during the restore of a whole cluster, which closes {@code default} first and opens it last. */
     static void checkThatClusterIsNotRestored(KvView view) throws IOException {
         if (view.isClosed()) {
@@ -197,7 +202,7 @@ public final class ShardExport {
                     ErrorCode.CONFLICT,
                     "the restore of " + needed.words() + " is unfinished, so no complete backup can be made. "
                             + UnfinishedRestore.ofKeyspace(names.getFirst())
-                            + ". To save all other data, repeat the command with "
+                            + ". To save all other data, repeat the command with  "
                             + ExcludedKeyspaces.OPTION + " " + needed.text());
         }
     }

@@ -108,16 +108,7 @@ final class ShardReplay implements AutoCloseable {
             throw new ArchiveException("shard " + shard + ": the state at entry " + target.checkIndex()
                     + " could not be compared with the leader's. Is the disk full?");
         }
-        try (KvView view = state.reader().view()) {
-            LongConsumer written = progress.apply("shard " + shard + ": writing the backup");
-            return backup.shard(view, shard, true, section -> new FilterOutputStream(section) {
-                @Override
-                public void write(byte[] bytes, int offset, int length) throws IOException {
-                    out.write(bytes, offset, length);
-                    written.accept(length);
-                }
-            });
-        }
+        return backup.shard(state, shard, progress.apply("shard " + shard + ": writing the backup"));
     }
 
     /** How the result was checked, for the user. */

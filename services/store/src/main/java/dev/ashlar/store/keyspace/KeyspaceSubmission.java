@@ -46,13 +46,19 @@ public final class KeyspaceSubmission implements Command {
 
         this.command = command;
         this.callback = callback;
-        this.bytes = new byte[1 + command.getSerializedSize()];
-        this.bytes[0] = KIND;
+        this.bytes = encode(command);
+    }
+
+    /** The bytes of a command in the log. */
+    public static byte[] encode(KeyspaceCommand command) {
+        byte[] bytes = new byte[1 + command.getSerializedSize()];
+        bytes[0] = KIND;
         try {
             command.writeTo(CodedOutputStream.newInstance(bytes, 1, bytes.length - 1));
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
+        return bytes;
     }
 
     /** Whether these are the bytes of a keyspace's command. */

@@ -1,5 +1,6 @@
 package dev.ashlar.store.kv;
 
+import dev.ashlar.mvcc.Table;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -129,6 +130,24 @@ public final class KvStateMachine extends KeyspaceStateMachine {
 
     Compactions compactions() {
         return database().compactions();
+    }
+
+    /** Direct change of rows. */
+    @FunctionalInterface
+    interface Edit<T> {
+        T apply(Table.Changing rows) throws IOException;
+    }
+
+    /** Changes and writes rows outside of the log, for the {@link SeedReset}. No entry may follow before {@link #reload}. */
+    <T> T edit(Edit<T> edit) throws IOException {
+        T result = edit.apply(rows());
+        write();
+        return result;
+    }
+
+    void reload() throws IOException {
+        load();
+        afterWrite();
     }
 
     // ---- Applying entries

@@ -1,5 +1,6 @@
 package dev.ashlar.store.kv;
 
+import dev.ashlar.etcd.proto.KeyCount;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,6 +105,24 @@ public final class KvView implements AutoCloseable {
     Map<Long, StoredKey> replacedBy(String key, SortedSet<Long> changes) throws IOException {
         Optional<KeyTableRow> table = ShardKeys.keyTable(rows);
         return table.isEmpty() ? Map.of() : new TableSource(rows, table.get()).replacedBy(Keys.bytes(key), changes);
+    }
+
+    /** Reads one key of {@code /v1/kv}. */
+    public Optional<Item> get(String name) throws IOException {
+        Optional<StoredKey> key = keys().get(Keys.bytes(name));
+        return key.isEmpty() ? Optional.empty() : item(key.get());
+    }
+
+    /** Counts the keys of a keyspace, which takes as long as the disk needs. */
+    public long countKeys(int number) throws IOException {
+        long keys = 0;
+        ByteString last = ByteString.EMPTY;
+        do {
+            KeyCount page = Keyspace.view(rows, number).countAfter(last, PART_ITEMS);
+            keys += page.getKeys();
+            last = page.getLastKey();
+        } while (!last.isEmpty());
+        return keys;
     }
 
     private static Optional<Item> item(StoredKey key) throws IOException {

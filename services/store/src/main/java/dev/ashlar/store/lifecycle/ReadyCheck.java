@@ -89,7 +89,7 @@ public class ReadyCheck implements HealthCheck {
         if (reasons.isEmpty()) {
             reasons.addAll(readiness.waitingFor());
         }
-        if (reasons.isEmpty() && start.awaitsKeyspaces()) {
+        if (reasons.isEmpty() && start.awaitsKeyspaces() && start.hasCaughtUp()) {
             reasons.add("the declared keyspaces have not been created yet");
         }
         return reasons;

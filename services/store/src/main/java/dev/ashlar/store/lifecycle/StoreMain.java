@@ -1,5 +1,6 @@
 package dev.ashlar.store.lifecycle;
 
+import dev.ashlar.store.backup.CheckpointConversion;
 import jakarta.inject.Inject;
 
 import io.quarkus.runtime.ImageMode;
@@ -38,7 +39,7 @@ public class StoreMain implements QuarkusApplication {
     public static void main(String... args) {
         NameCache.shorten();
         if (JobCommand.isAsked(args)) {
-            System.exit(JobCommand.run(args, System.getenv()));
+            System.exit(JobCommand.run(args, System.getenv(), CheckpointConversion::run));
         }
         if (RetiredJobs.isAsked(args)) {
             System.exit(RetiredJobs.run(args));

@@ -1,5 +1,6 @@
 package dev.ashlar.store.membership;
 
+import dev.ashlar.common.cluster.SeedState;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -44,6 +45,7 @@ public class ClusterMap {
     private volatile Optional<List<String>> problems = Optional.empty();
     private volatile Optional<List<String>> warnings = Optional.empty();
     private volatile boolean confirmed;
+    private volatile SeedState seeding = SeedState.FORMING;
     private volatile int finalizedFormat;
     private volatile Runnable onUpdate = () -> {};
     private MapFile file;
@@ -76,6 +78,11 @@ public class ClusterMap {
     /** The warnings of the cluster, like {@link #problems}. */
     public Optional<List<String>> warnings() {
         return warnings;
+    }
+
+    /** The progress of the cluster's seeding, by the last heartbeat response. */
+    public SeedState seeding() {
+        return seeding;
     }
 
     /** Whether a coordinator has responded to a heartbeat of this process. Until then the map is that of the disk. */
@@ -169,6 +176,8 @@ public class ClusterMap {
                 addressesOf(coordinators, old.coordinators()));
         finalizedFormat = response.format(); // before the map, which may make the store ready
         view = view(state);
+        SeedState reported = SeedState.of(response.seed());
+        seeding = reported != SeedState.UNKNOWN ? reported : state.map().isEmpty() ? SeedState.FORMING : SeedState.FORMED;
         confirmed = true;
         onUpdate.run();
     }

@@ -149,6 +149,14 @@ public class Membership {
         }
     }
 
+    /** Tells the coordinators at once that this store's seed has changed. */
+    public void reportSeed() {
+        MembershipAgent running = agent;
+        if (running != null) {
+            running.hurry();
+        }
+    }
+
     /** Reports the last event of this process at once. Waits a second at most for the coordinators to take it. */
     public void reportLast(StoreEvent event) {
         MembershipAgent running = agent;

@@ -1,5 +1,9 @@
 package dev.ashlar.store.membership;
 
+import dev.ashlar.common.cluster.ReplicaInfo;
+import dev.ashlar.store.replica.Seed;
+import dev.ashlar.common.cluster.SeedState;
+import dev.ashlar.common.cluster.ShardInfo;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -103,6 +107,8 @@ final class MembershipAgent implements AutoCloseable {
 
     private volatile Registration registration = Registration.NONE;
     private volatile boolean closed;
+    /** The last step of a seeding. Each step waits for a heartbeat, so the short interval applies after it too. */
+    private volatile long hurriedNanos = System.nanoTime() - STARTING_BEATS_FOR_NANOS;
     /** Number of the view of the cluster that the map came with. A new leading coordinator starts a new numbering. */
     private long view;
 
@@ -135,6 +141,12 @@ final class MembershipAgent implements AutoCloseable {
 
     Registration registration() {
         return registration;
+    }
+
+    /** Sends a heartbeat now, and the next ones at the short interval. */
+    void hurry() {
+        hurriedNanos = System.nanoTime();
+        beatNow.release();
     }
 
     /** Queues an event for the next heartbeat, or drops it when too many are waiting. */
@@ -346,9 +358,23 @@ final class MembershipAgent implements AutoCloseable {
                 registration = new Registration(true, false, false, registered.incarnation(), "", e.getMessage());
             }
             prefetchPeers();
-            boolean hurry = starting && System.nanoTime() - firstNanos < STARTING_BEATS_FOR_NANOS;
+            boolean hurry = (starting && System.nanoTime() - firstNanos < STARTING_BEATS_FOR_NANOS)
+                    || System.nanoTime() - hurriedNanos < STARTING_BEATS_FOR_NANOS;
             var unused = beatNow.tryAcquire(
                     hurry ? Math.min(intervalMs, STARTING_BEAT_MS) : intervalMs, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void settleSeed() {
+        List<ShardInfo> shards = map.state().map();
+        Optional<Seed> seed = replicas.seed().filter(_ -> !shards.isEmpty());
+        try {
+            if (seed.isPresent()) {
+                seed.get().shardsPlaced(shards.size(), shard -> replicas.of(shard) == null
+                        && shards.get(shard).replicas().stream().map(ReplicaInfo::store).allMatch(replicas.nodeId()::equals));
+            }
+        } catch (IOException failed) {
+            LOG.warnf("cannot delete an unused seed, will retry: %s", failed.getMessage());
         }
     }
 
@@ -381,7 +407,7 @@ final class MembershipAgent implements AutoCloseable {
                 stats.rollout().orElse(null),
                 stats.archive().orElse(null),
                 peers.senders().warnings(),
-                stats.node());
+                stats.node(), replicas.seedState().word());
         HeartbeatResponse response = coordinators.post(HEARTBEAT, request, HeartbeatResponse.class);
         if (response.fenced()) {
             registration = new Registration(true, false, true, incarnation, coordinators.last(), "");
@@ -394,7 +420,11 @@ final class MembershipAgent implements AutoCloseable {
         if (!registration.problem().isEmpty()) {
             LOG.infof("coordinator %s responds again", coordinators.last());
         }
+        long epoch = map.state().epoch();
         map.update(response);
+        if (map.seeding() == SeedState.COPYING && map.state().epoch() != epoch) {
+            hurriedNanos = System.nanoTime();
+        }
         registration = new Registration(true, false, false, incarnation, coordinators.last(), "");
         orders.reported(results);
         notices.sent(reported);
@@ -403,6 +433,7 @@ final class MembershipAgent implements AutoCloseable {
         saving.run(() -> {
             map.save();
             owner.format(response.format());
+settleSeed();
         });
         return stats.readiness() == Readiness.STARTING;
     }

@@ -134,7 +134,8 @@ final class OrderRunner implements AutoCloseable {
             case CREATE_REPLICA ->
                 replicas.create(
                         order.shard(), target, members(order, ReplicaKind.VOTER), members(order, ReplicaKind.LEARNER));
-            case DESTROY_REPLICA -> replicas.destroy(order.shard(), target.replicaId());
+            case SEED_REPLICA -> replicas.createFromSeed(order.shard(), target);
+case DESTROY_REPLICA -> replicas.destroy(order.shard(), target.replicaId());
             case ADD_LEARNER -> await(replicaToChange(order).group().addLearner(target));
             case PROMOTE -> await(replicaToChange(order).group().promote(target));
             case REMOVE -> await(replicaToChange(order).group().remove(target));

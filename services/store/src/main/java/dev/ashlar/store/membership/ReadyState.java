@@ -1,5 +1,6 @@
 package dev.ashlar.store.membership;
 
+import dev.ashlar.common.cluster.SeedState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +22,7 @@ import dev.ashlar.store.replica.Replicas;
  * <ol>
  *   <li>A store becomes ready once per start of its process: when the map is known, and every replica that the map
  *       places here runs, has a leader and has caught up. Until then {@link #waitingFor} has the reasons, shard by
- *       shard.
+ *       shard. A store is also ready while its cluster waits for a restore.
  *   <li>When no replica that is behind has made progress for {@link #STANDSTILL_MS}, the store becomes ready
  *       nevertheless, to serve its other shards: a shard that has lost its majority elects no leader however long the
  *       store waits. The coordinators record that in their journal.
@@ -107,7 +108,8 @@ public class ReadyState {
             return List.of("the replicas are being opened");
         }
         if (map.state().map().isEmpty()) {
-            return List.of("the shards have not been placed yet");
+            // A restore reaches the stores through their Service.
+            return map.seeding() == SeedState.WAITING || map.seeding() == SeedState.RECEIVING ? List.of() : List.of("the shards have not been placed yet");
         }
         List<String> reasons = new ArrayList<>();
         placedShards().forEach(shard -> replica(shard, reasons));

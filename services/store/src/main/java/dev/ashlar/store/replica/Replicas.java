@@ -1,5 +1,7 @@
 package dev.ashlar.store.replica;
 
+import dev.ashlar.common.cluster.SeedState;
+import dev.ashlar.raft.StateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,6 +73,7 @@ public class Replicas {
     private final Map<Integer, String> heldMigrations = new ConcurrentHashMap<>();
 
     private volatile int format = DataDirectory.FORMAT_AT_FIRST;
+    private volatile Optional<Seed> seed = Optional.empty();
     private ReplicaStorage storage;
     private Path dataDirectory;
 
@@ -83,6 +86,16 @@ public class Replicas {
     /** All replicas that run. */
     public List<Replica> all() {
         return Arrays.stream(byShard).filter(Objects::nonNull).toList();
+    }
+
+    /** The seed on this disk; empty before {@link #start}. */
+    public Optional<Seed> seed() {
+        return seed;
+    }
+
+    /** See {@link Seed#state}. */
+    public SeedState seedState() {
+        return seed.map(Seed::state).orElse(SeedState.NONE);
     }
 
     /** Whether the Raft host runs. */
@@ -253,6 +266,7 @@ public class Replicas {
         storage = storageToUse;
         nodeId = options.nodeId();
         dataDirectory = options.dataDir();
+seed = Optional.of(new Seed(dataDirectory));
         List<ReplicaDirectory> found = ReplicaDirectory.list(dataDirectory);
         try (StateOpenings states = new StateOpenings(
                 storage, found.stream().map(ReplicaDirectory::path).toList())) {
@@ -419,6 +433,22 @@ public class Replicas {
                 running, shard, local.replicaId(), voters, learners, storage.openState(path(shard, local.replicaId())));
         unopened.remove(shard);
         leftovers.remove(ReplicaDirectory.of(dataDirectory, shard, local.replicaId()));
+    }
+
+    /** Starts the first replica of a shard from the {@link Seed}, as the only voter. Never creates an empty one. */
+    public synchronized void createFromSeed(int shard, Member local)
+            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        RaftHost running = running();
+        if (running.storedReplica(shard) == 0) {
+            Path path = path(shard, local.replicaId());
+            seed.orElseThrow().moveTo(shard, path);
+            long index;
+            try (StateMachine state = storage.openState(path).machine()) {
+                index = state.appliedIndex();
+            }
+            running.seed(shard, local, index).get(STOP_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        }
+        create(shard, local, List.of(local), List.of());
     }
 
     /** Stops a replica and deletes all its data. */

@@ -111,7 +111,7 @@ class RecoveryTest {
         new Recovery(
                         new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE),
                         "test",
-                        ExcludedKeyspaces.parse("typo"),
+                        new BackupOutput.Form(ExcludedKeyspaces.parse("typo"), false),
                         progress::add)
                 .run(List.of(disk), output);
 
@@ -173,7 +173,7 @@ class RecoveryTest {
         ObjectMapper json = JsonMapper.builder()
                 .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
                 .build();
-        new Recovery(json, "test", ExcludedKeyspaces.NONE, progress::add).run(List.of(disks), output);
+        new Recovery(json, "test", new BackupOutput.Form(ExcludedKeyspaces.NONE, false), progress::add).run(List.of(disks), output);
     }
 
     private static List<String> keys(long last) {

@@ -51,7 +51,7 @@ class ScratchDirectoryTest {
                 var unused = BackupOutput.write(
                         Path.of(args[0], "file"),
                         new BackupHeader("c", 0, "test", 1),
-                        ExcludedKeyspaces.NONE,
+                        new BackupOutput.Form(ExcludedKeyspaces.NONE, false),
                         _ -> {},
                         _ -> {
                             Files.writeString(scratch.resolve("state"), "data");

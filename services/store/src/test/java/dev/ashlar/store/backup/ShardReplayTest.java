@@ -56,7 +56,7 @@ class ShardReplayTest {
             var unused = replay.export(new BackupOutput(
                     OutputStream.nullOutputStream(),
                     new BackupHeader("c", 0, "test", 1),
-                    ExcludedKeyspaces.NONE,
+                    new BackupOutput.Form(ExcludedKeyspaces.NONE, false),
                     _ -> {}));
             return replay.applied() + ", " + replay.evidence();
         }

@@ -1,5 +1,6 @@
 package dev.ashlar.backup.file;
 
+import dev.ashlar.common.backup.ShardManifest;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,10 +21,10 @@ import dev.ashlar.common.backup.BackupReader;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.backup.ShardSummary;
 
-/** What a backup contains, as found by reading it to its verified end. */
-public final class Contents {
+/** What a logical backup contains, as found by reading it to its verified end. */
+public final class Contents implements Backup {
     /** Key in which the restore Job keeps its state. */
-    public static final String RESTORE_MARK = "ashlar/restored";
+    public static final String RESTORE_MARK = ShardManifest.RESTORE_MARK;
 
     /** Prefix of that key's value until the restore is complete; the name of the file follows. */
     public static final String RESTORE_BEGUN = "begun ";
@@ -184,26 +185,24 @@ public final class Contents {
         }
     }
 
-    public BackupHeader header() {
+    @Override
+public BackupHeader header() {
         return reader.header();
     }
 
-    /** Number of keys of {@code /v1/kv}. */
-    public long keys() {
+    @Override
+public long keys() {
         return reader.shards().stream().mapToLong(ShardSummary::items).sum();
     }
 
-    /** Number of keys that count in both {@link #keys} and {@link #etcdKeys}. */
+    @Override
     public long keysInBothCounts() {
         return sharesKeys() ? Math.min(keysWithoutTtl, keysOfDefault()) : 0;
     }
 
-    /** Number of keys of both APIs, where a shared key counts once. */
-    public long allKeys() {
-        return keys() + etcdKeys() - keysInBothCounts();
-    }
+    
 
-    /** Sum of {@link Keyspace#keys} over all keyspaces. */
+    @Override
     public long etcdKeys() {
         return keyspaces.values().stream().mapToLong(Keyspace::keys).sum();
     }
@@ -280,27 +279,8 @@ public final class Contents {
         return Math.max(saved + 1, BackupReader.revisionAfter(0));
     }
 
-    /**
-     * Why this backup must not take the place of an older one, as a predicate such as "has no keys"; empty if it may. The
-     * cluster that replaces a lost one is often backed up before it has been restored.
-     */
-    public Optional<String> shortcoming() {
-        if (mark.filter(state -> state.startsWith(RESTORE_BEGUN)).isPresent()) {
-            return Optional.of("comes from a partly restored cluster");
-        }
-        return allKeys() > (mark.isPresent() ? 1 : 0) ? Optional.empty() : Optional.of("has no keys");
-    }
-
-    /** What a partial backup lacks, as a predicate. */
-    public Optional<String> omission() {
-        ExcludedKeyspaces excluded = ExcludedKeyspaces.of(header());
-        return excluded.isEmpty() ? Optional.empty() : Optional.of("lacks " + excluded.words());
-    }
-
-    /** Why an older backup is the better source of one keyspace, or of everything if none is named. */
-    public Optional<String> unfitFor(Optional<String> keyspace) {
-        boolean matters =
-                keyspace.map(ExcludedKeyspaces.of(header()).names()::contains).orElse(true);
-        return shortcoming().or(() -> omission().filter(_ -> matters));
+    @Override
+    public Optional<String> restoreMark() {
+        return mark;
     }
 }

@@ -28,8 +28,18 @@ public final class Download {
 
     private Download() {}
 
-    /** Writes a backup to a stream. The stream has a complete backup only if this method returns. */
-    public static Contents to(OutputStream out, ApiClient stores, ExcludedKeyspaces excluded, Progress progress)
+    /** A backup that the cluster has yet to send. */
+    @FunctionalInterface
+    public interface Source {
+        /** The stream has a complete backup only if this method returns. */
+        Backup writeTo(OutputStream out) throws IOException, InterruptedException;
+    }
+
+    public static Source logical(ApiClient stores, ExcludedKeyspaces excluded, Progress progress) {
+        return out -> to(out, stores, excluded, progress);
+    }
+
+    private static Contents to(OutputStream out, ApiClient stores, ExcludedKeyspaces excluded, Progress progress)
             throws IOException, InterruptedException {
         try (InputStream in = stores.stream(PATH + excluded.inQuery())) {
             Contents contents = Contents.verify(new Tee(in, out), progress);
@@ -43,12 +53,12 @@ public final class Download {
     }
 
     /** Writes a backup to a file, which gets its name only when it is complete and on the disk. */
-    public static Contents to(Path file, ApiClient stores, ExcludedKeyspaces excluded, Progress progress)
+    public static Backup to(Path file, Source source)
             throws IOException, InterruptedException {
         Path part = part(file);
         part.toFile().deleteOnExit(); // for Ctrl-C
         try {
-            Contents contents = toPart(part, stores, excluded, progress);
+            Backup contents = toPart(part, source);
             Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
             return contents;
         } finally {
@@ -70,11 +80,10 @@ public final class Download {
     }
 
     /** Writes a backup to a file and syncs it. The caller renames or deletes the file, also after a failure. */
-    public static Contents toPart(Path part, ApiClient stores, ExcludedKeyspaces excluded, Progress progress)
+    public static Backup toPart(Path part, Source source)
             throws IOException, InterruptedException {
         try (FileChannel channel = FileChannel.open(part, CREATE, WRITE, TRUNCATE_EXISTING)) {
-            Contents contents =
-                    to(new BufferedOutputStream(new SteadySync(channel), BUFFER_BYTES), stores, excluded, progress);
+            Backup contents = source.writeTo(new BufferedOutputStream(new SteadySync(channel), BUFFER_BYTES));
             channel.force(true);
             return contents;
         }
@@ -104,7 +113,7 @@ public final class Download {
     }
 
     /** Copies what is read. */
-    private static final class Tee extends FilterInputStream {
+    static final class Tee extends FilterInputStream {
         private final OutputStream copy;
 
         Tee(InputStream in, OutputStream copy) {

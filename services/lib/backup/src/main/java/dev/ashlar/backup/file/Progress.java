@@ -1,5 +1,6 @@
 package dev.ashlar.backup.file;
 
+import java.io.OutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,6 +32,10 @@ public final class Progress {
         return new Progress(out, what, Duration.ofSeconds(1));
     }
 
+    public static Progress silent() {
+        return inLog(new PrintStream(OutputStream.nullOutputStream()), "");
+    }
+
     /** A line each minute, for the log of a Job. */
     public static Progress inLog(PrintStream out, String what) {
         return new Progress(out, what, Duration.ofMinutes(1));
@@ -54,15 +59,27 @@ public final class Progress {
     }
 
     /** Reports the share of a phase; none if {@code total} is 0. */
-    public synchronized void show(String name, long done, long total) {
-        if (System.nanoTime() - printedNanos >= intervalNanos) {
-            printedNanos = System.nanoTime();
+    public void show(String name, long done, long total) {
+        if (isDue()) {
             print(total == 0 ? "" : name + " " + Math.min(100, 100 * done / total) + " %, ");
         }
     }
 
+    /** Reports a phase that has no share. */
+    public void show(String state) {
+        if (isDue()) {
+            print(state + ", ");
+        }
+    }
+
+    private synchronized boolean isDue() {
+        boolean isDue = System.nanoTime() - printedNanos >= intervalNanos;
+        printedNanos = isDue ? System.nanoTime() : printedNanos;
+        return isDue;
+    }
+
     /** A stream that adds every byte that is read from it. */
-    InputStream counting(InputStream source) {
+    public InputStream counting(InputStream source) {
         return new FilterInputStream(source) {
             @Override
             public int read() throws IOException {
@@ -84,7 +101,7 @@ public final class Progress {
         print("done, ");
     }
 
-    private void print(String state) {
+    private synchronized void print(String state) {
         double seconds = Math.max(0.001, (System.nanoTime() - startNanos) / 1e9);
         out.println(String.format(
                 Locale.ROOT,

@@ -39,7 +39,7 @@ public record StoredBackup(String name, long createdMs, boolean isPartial) {
     /** Reads the time from the first bytes of a backup. */
     public static StoredBackup of(String name, InputStream start, long storedMs) throws IOException {
         try {
-            BackupHeader header = new BackupReader(start).header();
+            BackupHeader header = BackupReader.headerOf(start);
             return new StoredBackup(
                     name, header.createdMs(), !ExcludedKeyspaces.of(header).isEmpty());
         } catch (BackupException noHeader) {

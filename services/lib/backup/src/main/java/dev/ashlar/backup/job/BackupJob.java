@@ -1,5 +1,9 @@
 package dev.ashlar.backup.job;
 
+import dev.ashlar.backup.file.Backup;
+import dev.ashlar.backup.file.CheckpointDownload;
+import dev.ashlar.common.error.ErrorCode;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -96,10 +100,10 @@ final class BackupJob {
         }
     }
 
-    private Contents download(ApiClient stores, Path part) throws IOException, InterruptedException {
+    private Backup download(ApiClient stores, Path part) throws IOException, InterruptedException {
         while (true) {
             try {
-                return Download.toPart(part, stores, ExcludedKeyspaces.NONE, Progress.inLog(System.out, "backup"));
+                return Download.toPart(part, source(stores, "backup"));
             } catch (IOException e) {
                 if (FreeSpace.of(directory) >= FULL_BYTES) {
                     throw e;
@@ -109,13 +113,35 @@ final class BackupJob {
                 throw new IOException(
                         directory + " is full, and there is no older backup to delete: use a larger volume");
             }
-            ByteCounter size = new ByteCounter();
-            Contents trial = Download.to(size, stores, ExcludedKeyspaces.NONE, Progress.inLog(System.out, "verify"));
+            ByteCounter size = new ByteCounter(OutputStream.nullOutputStream());
+            Backup trial = source(stores, "verify").writeTo(size);
             if (trial.shortcoming().isPresent()) {
                 return trial;
             }
             makeRoom(size.bytes - FreeSpace.of(directory) - (Files.exists(part) ? Files.size(part) : 0));
         }
+    }
+
+    /** A cluster that is being upgraded may refuse a checkpoint before its first byte, and must still be backed up. */
+    private Download.Source source(ApiClient stores, String what) {
+        Download.Source logical = Download.logical(stores, ExcludedKeyspaces.NONE, Progress.inLog(System.out, what));
+        if (!settings.makesCheckpoints()) {
+            return logical;
+        }
+        return out -> {
+            ByteCounter written = new ByteCounter(out);
+            try {
+                Backup checkpoint = new CheckpointDownload(stores, Progress.inLog(System.out, what)).writeTo(written);
+                System.out.println(what + ": received a checkpoint");
+                return checkpoint;
+            } catch (AshlarException refused) {
+                if (refused.status() != ErrorCode.CONFLICT.status() || written.bytes > 0) {
+                    throw refused;
+                }
+                System.out.println(what + ": trying a logical backup, since the stores send no other kind now");
+                return logical.writeTo(out);
+            }
+        };
     }
 
     /** Frees this much space by deleting the oldest backups, at least one. Deletes none if they do not suffice. */
@@ -192,17 +218,23 @@ final class BackupJob {
                 .toList();
     }
 
-    /** A stream that discards its bytes, and counts them. */
-    private static final class ByteCounter extends OutputStream {
+    /** A stream that counts its bytes. */
+    private static final class ByteCounter extends FilterOutputStream {
         private long bytes;
 
+        ByteCounter(OutputStream out) {
+            super(out);
+        }
+
         @Override
-        public void write(int one) {
+        public void write(int one) throws IOException {
+            out.write(one);
             bytes++;
         }
 
         @Override
-        public void write(byte[] from, int offset, int length) {
+        public void write(byte[] from, int offset, int length) throws IOException {
+            out.write(from, offset, length);
             bytes += length;
         }
     }

@@ -1,5 +1,6 @@
 package dev.ashlar.backup.job;
 
+import dev.ashlar.backup.file.Conversion;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,8 +28,15 @@ public final class JobCommand {
         return args.length > 0 && List.of(BACKUP, RESTORE, ARCHIVE).contains(args[0]);
     }
 
-    /** Runs the command and returns the exit code of the process. */
+    /** As {@link #run(String[], Map, Conversion.Program)}, outside the store's program. */
     public static int run(String[] args, Map<String, String> environment) {
+        return run(args, environment, (_, _) -> {
+            throw new Conversion.ImpossibleException("only the store's program can do that");
+        });
+    }
+
+    /** Runs the command and returns the exit code of the process. */
+    public static int run(String[] args, Map<String, String> environment, Conversion.Program converter) {
         // An argument and no variable: an older image must fail, and must not report a restore as a verification.
         boolean verifies = args[0].equals(RESTORE) && args.length == 3 && args[2].equals("--verify");
         if (!verifies && args.length != (args[0].equals(ARCHIVE) ? 1 : 2)) {
@@ -48,7 +56,7 @@ public final class JobCommand {
                 case RESTORE ->
                     verifies
                             ? RestoreJob.verify(Path.of(args[1]), environment)
-                            : RestoreJob.run(Path.of(args[1]), environment);
+                            : RestoreJob.run(Path.of(args[1]), environment, converter);
                 default -> ArchiveJob.run(environment);
             };
         } finally {

@@ -1,5 +1,7 @@
 package dev.ashlar.backup.job;
 
+import dev.ashlar.common.cluster.SeedState;
+import dev.ashlar.backup.restore.SeedStatus;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -56,7 +58,7 @@ record JobSettings(Map<String, String> environment) {
         long deadlineNanos = System.nanoTime() + timeout().toNanos();
         do {
             JsonValue view = JsonValue.parse(stores.ask(Call.get("/v1/cluster")).body());
-            if (view.path("shards").size() > 0) {
+            if (view.path("shards").size() > 0 || SeedStatus.of(stores).state() == SeedState.WAITING) {
                 return view.path("cluster_id").asText();
             }
             TimeUnit.SECONDS.sleep(1);
@@ -120,6 +122,10 @@ record JobSettings(Map<String, String> environment) {
         } catch (ApiException wrong) {
             throw new InvalidException(wrong.getMessage());
         }
+    }
+
+    boolean makesCheckpoints() {
+        return text("ASHLAR_CHECKPOINT").map(Boolean::parseBoolean).orElse(false);
     }
 
     boolean separatesApis() {

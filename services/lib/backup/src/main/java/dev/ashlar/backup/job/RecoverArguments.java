@@ -1,5 +1,6 @@
 package dev.ashlar.backup.job;
 
+import java.util.Map;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ import dev.ashlar.common.syntax.UsageException;
  * The arguments of {@code recover}, for the command line and for the store's program that it runs. Arguments that
  * do not fit together cause an {@link ApiException}.
  *
- * @param sources data directories, or the URL of an archive
+ * @param sources data directories, a checkpoint, or the URL of an archive
  * @param isJob whether this is the Job of {@code make recover}
  */
 public record RecoverArguments(
@@ -28,12 +29,13 @@ public record RecoverArguments(
         Optional<String> at,
         Optional<String> timeline,
         ExcludedKeyspaces excluded,
-        boolean isJob,
-        Optional<Path> output) {
-    public static final String USAGE = """
-            usage: recover --from DIR [--from DIR...] [--exclude-keyspaces NAMES] FILE
+        boolean asksForCheckpoint, boolean isJob, Optional<Path> output) {
+    public static final String CHECKPOINT = "--checkpoint";
+
+public static final String USAGE = """
+            usage: recover --from DIR [--from DIR...] [--exclude-keyspaces NAMES] [--checkpoint] FILE
                    recover --from s3://BUCKET/PREFIX --list
-                   recover --from s3://BUCKET/PREFIX --at TIME|latest [--timeline NAME] [--exclude-keyspaces NAMES] FILE""";
+                   recover --from s3://BUCKET/PREFIX --at TIME|latest [--timeline NAME] [--exclude-keyspaces NAMES] [--checkpoint] FILE""";
 
     /** @param needsSource false where {@code ASHLAR_S3_URL} may name the archive */
     public static Syntax syntax(boolean needsSource) {
@@ -47,7 +49,8 @@ public record RecoverArguments(
                 .list(
                         "--from",
                         "SOURCE",
-                        "An archive, as s3://BUCKET/PREFIX. Or the data directory of a stopped store, once for each disk.");
+                        "An archive, as s3://BUCKET/PREFIX. Or the data directory of a stopped store, once for each disk."
++ " Or a checkpoint, which is converted into a logical backup.");
         return (needsSource ? syntax.required() : syntax)
                 .flag("--list", "Show the periods that the archive can recover, and its gaps.")
                 .option("--at", "TIME", "A time with its zone, such as 2027-01-31T14:05:09Z, or 'latest'.")
@@ -56,7 +59,8 @@ public record RecoverArguments(
                         ExcludedKeyspaces.OPTION,
                         "NAMES",
                         "Leave out these keyspaces, separated by commas, as when their restore is unfinished.")
-                .optional("FILE", "The backup to write; must not exist.");
+                .flag(CHECKPOINT, "Write a checkpoint, which is faster to write and to restore.")
+.optional("FILE", "The backup to write; must not exist.");
     }
 
     /** Parses the words that follow {@code recover} in the arguments of the store's program. */
@@ -83,8 +87,7 @@ public record RecoverArguments(
                 Optional.ofNullable(given.text("--at")),
                 // Kustomize cannot leave out the argument of an unset parameter.
                 Optional.ofNullable(given.text("--timeline")).filter(name -> !(isJob && name.isEmpty())),
-                ExcludedKeyspaces.parse(given.text(ExcludedKeyspaces.OPTION, "")),
-                isJob,
+                ExcludedKeyspaces.parse(given.text(ExcludedKeyspaces.OPTION, "")), given.has(CHECKPOINT), isJob,
                 Optional.ofNullable(given.path("FILE")));
         arguments.check();
         return arguments;
@@ -106,16 +109,24 @@ public record RecoverArguments(
         if (!excluded.isEmpty()) {
             words.addAll(List.of(ExcludedKeyspaces.OPTION, excluded.text()));
         }
-        output.ifPresent(file -> words.add(file.toAbsolutePath().toString()));
+        if (asksForCheckpoint) {
+words.add(CHECKPOINT);
+}
+output.ifPresent(file -> words.add(file.toAbsolutePath().toString()));
         return words;
     }
 
     /** The same recovery from one timeline of an archive, as a command that a message can recommend. */
     public String commandFor(String url, String timelineName) {
         List<String> words = new ArrayList<>(List.of("recover"));
-        words.addAll(new RecoverArguments(List.of(url), false, at, Optional.of(timelineName), excluded, false, output)
+        words.addAll(new RecoverArguments(List.of(url), false, at, Optional.of(timelineName), excluded, asksForCheckpoint, false, output)
                 .words());
         return CommandLines.local(words);
+    }
+
+    /** Whether the result is a checkpoint. The Job is told by a variable, which older images ignore. */
+    public boolean endsInCheckpoint(Map<String, String> environment) {
+        return asksForCheckpoint || (isJob && excluded.isEmpty() && new JobSettings(environment).makesCheckpoints());
     }
 
     /** Without a source, the archive is that of {@code ASHLAR_S3_URL}. */
@@ -133,6 +144,7 @@ public record RecoverArguments(
                     "--list, --at and --timeline need an archive: --from s3://BUCKET/PREFIX");
         }
         require(!isJob || at.isPresent(), "--job needs --at TIME");
+        require(!asksForCheckpoint || (!lists && excluded.isEmpty()), CHECKPOINT + " goes with neither --list nor " + ExcludedKeyspaces.OPTION);
         if (lists) {
             require(output.isEmpty() && timeline.isEmpty(), "--list takes neither a FILE nor --timeline");
             require(excluded.isEmpty(), "--list does not take " + ExcludedKeyspaces.OPTION);

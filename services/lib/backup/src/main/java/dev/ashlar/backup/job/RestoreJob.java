@@ -1,5 +1,12 @@
 package dev.ashlar.backup.job;
 
+import dev.ashlar.backup.file.Backup;
+import dev.ashlar.client.http.Call;
+import dev.ashlar.backup.file.Conversion;
+import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.backup.restore.Restorer;
+import dev.ashlar.common.cluster.SeedState;
+import dev.ashlar.backup.restore.SeedStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -61,11 +68,12 @@ final class RestoreJob {
         void run() throws IOException, InterruptedException;
     }
 
-    static int run(Path path, Map<String, String> environment) {
+    static int run(Path path, Map<String, String> environment, Conversion.Program converter) {
         RestoreJob job = new RestoreJob(environment);
         return exitCode(() -> {
-            try (ApiClient stores = job.settings.storesOfOneCluster()) {
-                job.restore(stores, path);
+            try (ApiClient stores = job.settings.storesOfOneCluster();
+Conversion conversion = new Conversion(converter, job.settings.sortDirectory(), SortSpace.FREE_PERCENT_MIN)) {
+job.restore(stores, path, conversion);
             }
         });
     }
@@ -99,23 +107,24 @@ final class RestoreJob {
         return switch (failure) {
             case UnreachableException _, UnknownOutcomeException _ -> true;
             case AshlarException refused -> refused.status() == 429 || refused.status() >= 500;
-            case RefusedException _, JobSettings.InvalidException _ -> false;
+            case RefusedException _, JobSettings.InvalidException _, Conversion.ImpossibleException _ -> false;
             default -> true;
         };
     }
 
-    private void restore(ApiClient stores, Path path) throws IOException, InterruptedException {
-        String state = readMark(stores);
+    private void restore(ApiClient stores, Path path, Conversion conversion) throws IOException, InterruptedException {
+                SeedState seeding = SeedStatus.of(stores).state();
+        if (seeding == SeedState.LOST) {
+            throw new RefusedException(SeedStatus.LOST);
+        }
+        String state = seeding == SeedState.WAITING ? "" : readMark(stores);
         if (state.startsWith("done")) {
             System.out.println("restore: this cluster was restored already (" + state + "), nothing was changed");
             return;
         }
         boolean resumes = state.startsWith(Contents.RESTORE_BEGUN);
         Chosen chosen = choose(resumes ? begun(path, state) : path);
-        Restore restore = new Restore(
-                stores,
-                chosen.file(),
-                chosen.contents(),
+        Restorer restore = Restorer.of(stores, chosen.file(), chosen.contents(), conversion,
                 new Request(
                         resumes,
                         settings.separatesApis(),
@@ -129,7 +138,7 @@ final class RestoreJob {
             System.out.println("restore: " + Restore.UNVERIFIED);
         }
         String done = "done " + chosen.file().getFileName() + ", " + (result.created() + result.present()) + " keys";
-        restore.mark(done);
+        Restore.mark(stores, done);
         System.out.println("restore: " + done);
         if (!result.conflicts().isEmpty()) {
             throw new RefusedException(String.join("; ", result.conflicts())
@@ -157,7 +166,7 @@ final class RestoreJob {
         return file;
     }
 
-    private record Chosen(Path file, Contents contents) {}
+    private record Chosen(Path file, Backup contents) {}
 
     /** The file that the path names, or the newest backup with keys. What the volume lacks comes from the bucket. */
     private Chosen choose(Path path) throws IOException {
@@ -200,7 +209,7 @@ final class RestoreJob {
 
     private static Optional<Chosen> verified(Path file, boolean isNamed) throws IOException {
         try {
-            Contents contents = Contents.verify(file, Progress.inLog(System.out, "verify"));
+            Backup contents = Backup.verify(file, Progress.inLog(System.out, "verify"));
             Optional<String> unfit = contents.shortcoming().or(() -> isNamed ? Optional.empty() : contents.omission());
             if (unfit.isEmpty()) {
                 contents.omission().ifPresent(what -> System.out.println("restore: the backup " + what));
@@ -213,6 +222,8 @@ final class RestoreJob {
                     file + ": " + damaged.getMessage() + ". Move it away, or name the file to restore");
         }
     }
+
+    
 
     private static String readMark(ApiClient stores) throws InterruptedException {
         Answer mark = KeyGate.read(stores, Paths.key(Contents.RESTORE_MARK));

@@ -1,5 +1,6 @@
 package dev.ashlar.backup.restore;
 
+import dev.ashlar.common.cluster.SeedState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
 
 /**
- * The restore of a verified backup, or of a part of it.
+ * The restore of a verified logical backup, or of a part of it.
  *
  * <ol>
  *   <li>{@link #plan}: a {@link Survey} reads the state of the cluster, and the {@link Planner} decides.
@@ -33,7 +34,7 @@ import dev.ashlar.client.http.Problem;
  *
  * <p>A failed request is an {@code AshlarException}. An object runs one plan, on one thread.
  */
-public final class Restore {
+public final class Restore implements Restorer {
     /** The note for a result that is not {@link Result#isVerified}. */
     public static final String UNVERIFIED =
             "the figures are unverified, since stores before 0.5.0 cannot confirm a restore";
@@ -82,40 +83,67 @@ public final class Restore {
         this.tally = new Tally(notes);
     }
 
-    /**
-     * Plans the restore, and changes nothing.
-     *
-     * @throws RefusedException if the restore cannot begin. A Job whose next attempt may succeed gets an IOException
-     */
+    @Override
     public Plan.Steps plan() throws IOException, InterruptedException {
+        return awaitPlan(this::planOnce, request, settings, tally.notes);
+    }
+
+    private Plan planOnce() throws IOException, InterruptedException {
+        Target target = new Survey(stores, file, backup, request).read();
+        return target.shards() == 0 && SeedStatus.of(stores).state() == SeedState.WAITING
+                ? new Plan.Steps(List.of(new Step.FormEmpty()), List.of(), List.of())
+                : Planner.plan(backup, request, target);
+    }
+
+    @FunctionalInterface
+    interface Planning {
+        Plan plan() throws IOException, InterruptedException;
+    }
+
+    /** Plans until there are steps. A Job also waits for a new cluster, which accepts keyspaces once it has finalized itself. */
+    static Plan.Steps awaitPlan(Planning planning, Request request, Settings settings, Consumer<String> notes)
+            throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + settings.timeout().toNanos();
         for (boolean isFirst = true; ; isFirst = false) {
-            switch (Planner.plan(backup, request, new Survey(stores, file, backup, request).read())) {
+            switch (planning.plan()) {
                 case Plan.Steps steps -> {
-                    steps.notes().forEach(tally.notes);
+                    steps.notes().forEach(notes);
                     return steps;
                 }
                 case Plan.Refusal(String why) -> throw new RefusedException(why);
-                case Plan.Wait wait -> pause(wait, isFirst, System.nanoTime() - deadlineNanos >= 0);
+                case Plan.Wait wait -> {
+                    boolean isLate = System.nanoTime() - deadlineNanos >= 0;
+                    if (!request.isJob() && (isLate || wait.briefCause().isEmpty())) {
+                        throw new RefusedException(wait.why());
+                    }
+                    if (isLate) {
+                        throw new IOException(wait.why());
+                    }
+                    if (isFirst) {
+                        notes.accept("waiting, since " + wait.briefCause().orElse(wait.why()));
+                    }
+                    TimeUnit.SECONDS.sleep(1);
+                }
             }
         }
     }
 
-    /** A Job also waits for a new cluster, which accepts keyspaces once it has finalized itself. */
-    private void pause(Plan.Wait wait, boolean isFirst, boolean isLate) throws IOException, InterruptedException {
-        if (!request.isJob() && (isLate || wait.briefCause().isEmpty())) {
-            throw new RefusedException(wait.why());
+    /** Repeats the request while the cluster waits, since the store that got it may be lost. */
+    private Plan formEmpty() throws IOException, InterruptedException {
+        Plan plan = planOnce();
+        if (!(plan instanceof Plan.Steps steps && steps.steps().contains(new Step.FormEmpty()))) {
+            return plan;
         }
-        if (isLate) {
-            throw new IOException(wait.why());
-        }
-        if (isFirst) {
-            tally.notes.accept("waiting, since " + wait.briefCause().orElse(wait.why()));
-        }
-        TimeUnit.SECONDS.sleep(1);
+        // The next plan shows whether the request had an effect.
+        var unused = stores.send(new Call("DELETE", SeedStatus.PATH, Map.of(), Optional.empty()));
+        return new Plan.Wait("the cluster has no shards yet", Optional.of("the cluster is forming"));
     }
 
+    @Override
     public Result run(Plan.Steps plan, Progress progress) throws IOException, InterruptedException {
+        if (plan.steps().contains(new Step.FormEmpty())) {
+            return run(awaitPlan(this::formEmpty, request, settings, tally.notes), progress);
+        }
         tally.conflicts.addAll(plan.conflicts());
         try {
             for (Step step : plan.steps()) {
@@ -134,7 +162,7 @@ public final class Restore {
             case Step.SetLimits limits -> setLimits(limits);
             case Step.Close close -> close(close);
             case Step.RaiseRevisions(boolean isRepeated) -> raiseRevisions(isRepeated);
-            case Step.MarkBegun _ -> mark(Contents.RESTORE_BEGUN + file.getFileName());
+            case Step.MarkBegun _ -> mark(stores, Contents.RESTORE_BEGUN + file.getFileName());
             case Step.CloseKeys _ -> closeKeys();
             case Step.WriteAll write -> writeAll(write, progress);
             case Step.LookUpKeys _ -> lookUpKeys(progress);
@@ -145,11 +173,13 @@ public final class Restore {
             case Step.Count(String keyspace) -> count(keyspace, progress);
             case Step.Open(String keyspace) -> closed.get(keyspace).open();
             case Step.OpenKeys _ -> KeyGate.open(stores);
+            case Step.FormEmpty _, Step.Convert _, Step.SendSeed _, Step.AwaitReplicas _ ->
+                throw new IllegalStateException("a logical restore cannot " + step.text());
         }
     }
 
     /** Writes the state of the Job. */
-    public void mark(String state) throws InterruptedException {
+    public static void mark(ApiClient stores, String state) throws InterruptedException {
         stores.ask(new Call(
                 "PUT",
                 Paths.key(Contents.RESTORE_MARK),

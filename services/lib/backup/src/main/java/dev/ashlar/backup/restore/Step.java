@@ -48,6 +48,15 @@ public sealed interface Step {
 
     record OpenKeys() implements Step {}
 
+    /** For a logical backup and a cluster that waits for a restore. The plan is made again afterwards. */
+    record FormEmpty() implements Step {}
+
+    record Convert(String why) implements Step {}
+
+    record SendSeed() implements Step {}
+
+    record AwaitReplicas() implements Step {}
+
     /** The step as {@code --dry-run} prints it. */
     default String text() {
         return switch (this) {
@@ -71,6 +80,10 @@ public sealed interface Step {
             case Count count -> "check the number of keys in the keyspace " + count.keyspace;
             case Open open -> "start the leases of the keyspace " + open.keyspace + ", and open it";
             case OpenKeys _ -> "open /v1/kv";
+            case FormEmpty _ -> "let the cluster form empty, and then write the backup into it";
+            case Convert convert -> "convert the checkpoint, since " + convert.why;
+            case SendSeed _ -> "seed one store from the checkpoint, and raise the revisions above those of the backup";
+            case AwaitReplicas _ -> "wait until every shard has all its voters";
         };
     }
 }

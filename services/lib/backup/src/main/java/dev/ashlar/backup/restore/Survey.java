@@ -1,5 +1,7 @@
 package dev.ashlar.backup.restore;
 
+import dev.ashlar.common.backup.CheckpointFile;
+import java.util.stream.Collectors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -114,8 +116,14 @@ final class Survey {
         return disks;
     }
 
+    /** The keyspaces with an unfinished restore. */
+    static Set<String> closedKeyspaces(ApiClient stores) throws InterruptedException {
+        Map<String, Listed> listed = list(stores);
+        return listed.keySet().stream().filter(name -> listed.get(name).state().equals(RESTORING)).collect(Collectors.toSet());
+    }
+
     /** The keyspaces by their names; none while the cluster is not finalized. */
-    private Map<String, Listed> list() throws InterruptedException {
+    private static Map<String, Listed> list(ApiClient stores) throws InterruptedException {
         Answer response = stores.send(Call.get("/v1/keyspaces"));
         if (response.status() == 404 || response.status() == 409) {
             return Map.of();
@@ -140,7 +148,7 @@ final class Survey {
     }
 
     private Map<String, Target.Keyspace> keyspaces(List<String> names, boolean hasFormat4) throws InterruptedException {
-        Map<String, Listed> listed = list();
+        Map<String, Listed> listed = list(stores);
         Stream<String> restoring =
                 listed.keySet().stream().filter(name -> listed.get(name).state().equals(RESTORING));
         Map<String, Target.Keyspace> keyspaces = new LinkedHashMap<>();
@@ -165,7 +173,9 @@ final class Survey {
             return new Target.Keyspace(State.UNFINISHED, restoreId(rows), false, why, listed);
         }
         State ifSame = hasFormat4 || !listed.state().isEmpty() ? State.FINISHED : State.BEGUN;
-        State state = rows.check(request.id(backup), false).ok() ? ifSame : State.IN_USE;
+        boolean isSame = rows.check(request.id(backup), false).ok()
+                || (request.only().isEmpty() && rows.check(CheckpointFile.restoreId(backup.header()), false).ok());
+        State state = isSame ? ifSame : State.IN_USE;
         return new Target.Keyspace(
                 state, RestoreId.NONE, rows.check(RestoreId.NONE, true).ok(), why, listed);
     }

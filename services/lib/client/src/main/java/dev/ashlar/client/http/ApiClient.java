@@ -152,6 +152,15 @@ public final class ApiClient implements AutoCloseable {
         throw refused.map(Problem::of).orElseGet(failures::nobody);
     }
 
+    /** Sends a stream once, to one server, as the body of a call that has none. */
+    public Answer upload(URI endpoint, Call call, InputStream body) throws IOException, InterruptedException {
+        return (transport instanceof Transport.Pooled own ? own : pooled(connection)).upload(endpoint, withCommonHeaders(call), body, STREAM_TIMEOUT);
+    }
+
+    public Connection connection() {
+        return connection;
+    }
+
     /** Aborts the requests in flight. */
     @Override
     public void close() {

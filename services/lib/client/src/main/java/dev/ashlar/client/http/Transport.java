@@ -1,5 +1,11 @@
 package dev.ashlar.client.http;
 
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.ExecutionException;
+import java.io.FilterInputStream;
+import java.net.http.HttpTimeoutException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -48,6 +54,35 @@ interface Transport extends AutoCloseable {
         HttpResponse<InputStream> open(URI endpoint, Call call, Duration limit)
                 throws IOException, InterruptedException {
             return http.get().send(request(endpoint, call, limit), headers -> new BodyStream(limit));
+        }
+
+        /** Sends a stream as the body of a call. The limit applies to each pause of the upload, and then to the response. */
+        Answer upload(URI endpoint, Call call, InputStream body, Duration limit) throws IOException, InterruptedException {
+            AtomicLong readNanos = new AtomicLong(System.nanoTime());
+            InputStream watched = new FilterInputStream(body) {
+                @Override
+                public int read(byte[] into, int offset, int length) throws IOException {
+                    readNanos.set(System.nanoTime());
+                    return in.read(into, offset, length);
+                }
+            };
+            HttpRequest.Builder request = connection.request(endpoint, call.path()).method(call.method(), BodyPublishers.ofInputStream(() -> watched));
+            call.headers().forEach(request::header);
+            CompletableFuture<HttpResponse<byte[]>> response = http.get().sendAsync(request.build(), BodyHandlers.ofByteArray());
+            try {
+                while (System.nanoTime() - readNanos.get() < limit.toNanos()) {
+                    try {
+                        return answer(endpoint, response.get(1, TimeUnit.SECONDS));
+                    } catch (TimeoutException inFlight) {
+                        // The loop checks the progress.
+                    }
+                }
+                throw new HttpTimeoutException("the upload has stalled");
+            } catch (ExecutionException failed) {
+                throw failed.getCause() instanceof IOException io ? io : new IOException(failed.getCause());
+            } finally {
+                response.cancel(true);
+            }
         }
 
         private HttpRequest request(URI endpoint, Call call, Duration limit) {

@@ -61,22 +61,36 @@ public final class BackupReader {
         this.in = new DigestInputStream(in, Sha256.digest());
         this.in.on(depth == SectionCheck.Depth.HASH);
         this.frames = new Frame.Reader(this.in);
-        byte[] magic = this.in.readNBytes(BackupWriter.MAGIC.length);
+        if (version(this.in) != BackupWriter.FORMAT_VERSION) {
+            throw new BackupException("this is a checkpoint, not a logical backup");
+        }
+        header = header(frames.next());
+    }
+
+    /** Reads the header of a logical backup or a checkpoint. */
+    public static BackupHeader headerOf(InputStream in) throws IOException {
+        var unused = version(in);
+        return header(new Frame.Reader(in).next());
+    }
+
+    /** Reads the first bytes of a file, and returns a version that this release reads. */
+    static int version(InputStream in) throws IOException {
+        byte[] magic = in.readNBytes(BackupWriter.MAGIC.length);
         if (!Arrays.equals(magic, BackupWriter.MAGIC)) {
             byte[] start = Arrays.copyOf(magic, EtcdSnapshot.START_BYTES);
             int read = magic.length + in.readNBytes(start, magic.length, start.length - magic.length);
             boolean isOfEtcd = EtcdSnapshot.begins(Arrays.copyOf(start, read));
             throw new BackupException(isOfEtcd ? EtcdSnapshot.ADVICE : "this is not a backup");
         }
-        int version = this.in.read() << 8 | this.in.read();
+        int version = in.read() << 8 | in.read();
         if (version < 1) {
             throw new BackupException("the backup ends too early: it was interrupted");
         }
-        if (version > BackupWriter.FORMAT_VERSION) {
+        if (version > CheckpointFile.FORMAT_VERSION) {
             throw new BackupException("the backup has format " + version + ", but this version supports formats up to "
-                    + BackupWriter.FORMAT_VERSION + ": restore it with a newer version");
+                    + CheckpointFile.FORMAT_VERSION + ": restore it with a newer version");
         }
-        header = header(frames.next());
+        return version;
     }
 
     public BackupHeader header() {
@@ -146,7 +160,7 @@ public final class BackupReader {
         return List.of();
     }
 
-    private static BackupHeader header(Frame frame) throws BackupException {
+    static BackupHeader header(Frame frame) throws BackupException {
         if (frame.type() != Frame.HEADER) {
             throw frame.malformed();
         }

@@ -1,5 +1,6 @@
 package dev.ashlar.common.backup;
 
+import java.nio.ByteBuffer;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,7 +17,7 @@ import java.util.List;
 public final class BackupWriter {
     static final byte[] MAGIC = "ASHLARBK".getBytes(StandardCharsets.US_ASCII);
 
-    /** Version of the file format. */
+    /** Version of the logical file. */
     public static final int FORMAT_VERSION = 1;
 
     private final Counted counted;
@@ -29,16 +30,22 @@ public final class BackupWriter {
         this.counted = new Counted(out);
         this.out = new DigestOutputStream(counted, Sha256.digest());
         this.header = header;
-        this.out.write(MAGIC);
-        this.out.write(FORMAT_VERSION >>> 8);
-        this.out.write(FORMAT_VERSION);
+        writeHeader(this.out, FORMAT_VERSION, header);
+    }
+
+    static byte[] start(int version) {
+        return ByteBuffer.allocate(MAGIC.length + Short.BYTES).put(MAGIC).putShort((short) version).array();
+    }
+
+    static void writeHeader(OutputStream out, int version, BackupHeader header) throws IOException {
+        out.write(start(version));
         Frame.of(Frame.HEADER, fields -> {
                     ItemCodec.text(fields, header.clusterId());
                     fields.writeLong(header.createdMs());
                     ItemCodec.text(fields, header.version());
                     fields.writeInt(header.shards());
                 })
-                .writeTo(this.out);
+                .writeTo(out);
     }
 
     /** Writes the section of a shard. */

@@ -13,6 +13,7 @@ import java.util.List;
  * @param archive null when the store expects no archiver, and from an older version
  * @param warnings lines for {@link ClusterView#warnings}; null from an older version
  * @param node the machine that runs the store; empty when it is unknown, and null from an older version
+ * @param seed the word of this store's {@link SeedState}; null from an older version
  */
 public record HeartbeatRequest(
         String name,
@@ -34,7 +35,7 @@ public record HeartbeatRequest(
         RolloutTarget rollout,
         ArchiveStatus archive,
         List<String> warnings,
-        String node) {
+        String node, String seed) {
     /** A heartbeat as releases before 0.6.0 send it. */
     public HeartbeatRequest(
             String name,
@@ -74,7 +75,6 @@ public record HeartbeatRequest(
                 firstNotice,
                 rollout,
                 archive,
-                List.of(),
-                "");
+                List.of(), "", "");
     }
 }

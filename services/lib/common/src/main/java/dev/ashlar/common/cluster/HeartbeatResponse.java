@@ -8,6 +8,7 @@ import java.util.List;
  * number its views. {@code fenced} means that a newer incarnation exists: stop serving. {@code format} is the data
  * format to which the cluster is finalized, 0 from a version that does not report it. {@code coordinators},
  * {@code problems} and {@code warnings}, which are those of {@link ClusterView}, are null from such a version.
+ * So is {@code seed}, the word of the cluster's {@link SeedState}.
  */
 public record HeartbeatResponse(
         boolean fenced,
@@ -19,7 +20,7 @@ public record HeartbeatResponse(
         long view,
         List<CoordinatorInfo> coordinators,
         List<String> problems,
-        List<String> warnings) {
+        List<String> warnings, String seed) {
     /** Response without the coordinators, the problems and the warnings. */
     public HeartbeatResponse(
             boolean fenced,
@@ -29,7 +30,7 @@ public record HeartbeatResponse(
             List<Order> orders,
             int format,
             long view) {
-        this(fenced, mapEpoch, shards, stores, orders, format, view, List.of(), null, null);
+        this(fenced, mapEpoch, shards, stores, orders, format, view, List.of(), null, null, null);
     }
 
     /** Response without a data format and a view number. */
@@ -38,8 +39,8 @@ public record HeartbeatResponse(
         this(fenced, mapEpoch, shards, stores, orders, 0, 0);
     }
 
-    /** This response with the coordinators, the problems and the warnings of a view. */
-    public HeartbeatResponse with(ClusterView cluster) {
+    /** This response with the coordinators, the problems and the warnings of a view, and the state of seeding. */
+public HeartbeatResponse with(ClusterView cluster, SeedState seeding) {
         return new HeartbeatResponse(
                 fenced,
                 mapEpoch,
@@ -50,6 +51,6 @@ public record HeartbeatResponse(
                 view,
                 cluster.coordinators(),
                 cluster.problems(),
-                cluster.warnings());
+                cluster.warnings(), seeding.word());
     }
 }

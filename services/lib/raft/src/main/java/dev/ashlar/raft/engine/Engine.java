@@ -94,6 +94,7 @@ final class Engine {
     private volatile LongConsumer syncListener = nanos -> {};
     private volatile IntConsumer leaderListener = group -> {};
     private long syncNumber = 1;
+    private final List<Runnable> afterNextSync = new ArrayList<>();
     private boolean syncing;
     /** Start of the running sync, on {@link #awakeClock}. */
     private long syncBeganNanos;
@@ -298,11 +299,17 @@ final class Engine {
         long sealed = syncNumber++;
         syncing = true;
         syncBeganNanos = watch.awakeNanos();
-        List<Runnable> completions = new ArrayList<>();
+        List<Runnable> completions = new ArrayList<>(afterNextSync);
+afterNextSync.clear();
         for (RaftReplica group : groups.values()) {
             group.sealed(sealed).ifPresent(completions::add);
         }
         syncer.start(log.seal(), failure -> post(() -> synced(sealed, failure, completions)));
+    }
+
+    /** Runs a task once the pending writes of the log are durable. */
+    void afterNextSync(Runnable task) {
+        afterNextSync.add(task);
     }
 
     /** Syncs an idle log now and then, so that a sick disk is found before a write or a stop depends on it. */

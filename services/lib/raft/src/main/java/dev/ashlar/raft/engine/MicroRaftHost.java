@@ -184,6 +184,17 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
     }
 
     @Override
+    public CompletableFuture<Void> seed(int groupId, Member local, long index) throws IOException {
+        return onEngine(() -> {
+            CompletableFuture<Void> durable = new CompletableFuture<>();
+            stored.put(groupId, log.writeSeededGroup(groupId, local, index));
+            replicas.put(groupId, local.replicaId());
+            engine.afterNextSync(() -> durable.complete(null));
+            return durable;
+        });
+    }
+
+    @Override
     public void startWitness(int groupId, String damage) throws IOException {
         running.put(groupId, onEngine(() -> {
             RaftReplica started = factory.restoreWitness(groupId, stored.get(groupId), damage);

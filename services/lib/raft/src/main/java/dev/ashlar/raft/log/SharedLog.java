@@ -156,6 +156,23 @@ public final class SharedLog implements AutoCloseable {
         }
     }
 
+    /** Writes a new group whose only voter begins at a snapshot. It is one record, so a crash cannot lose the mark alone. */
+    public StoredGroup writeSeededGroup(int group, Member local, long index) {
+        if (groups.containsKey(group)) {
+            throw new IllegalStateException("the log already has group " + group);
+        }
+        List<Member> voters = List.of(local);
+        SnapshotMark mark = new SnapshotMark(index, 1, 0, voters, List.of());
+        GroupMeta meta = new GroupMeta(local, true, voters, List.of(), mark.term(), "", List.of(mark));
+        byte[] payload = GroupCodec.encode(new GroupCodec.State(meta, index));
+        writer.reserveMeta(payload.length);
+        synchronized (lock) {
+            writer.add(RecordKind.STATE, (byte) 0, group, 0, index, payload);
+            groups.put(group, new EntryIndex(meta, index));
+        }
+        return new StoredGroup(local, true, voters, List.of(), meta.term(), "", meta.marks(), index + 1, List.of());
+    }
+
     /** Writes the term and the vote of a group. {@code votedFor} is empty when it has not voted. */
     public void writeTerm(int group, int term, String votedFor) {
         EntryIndex log = group(group);

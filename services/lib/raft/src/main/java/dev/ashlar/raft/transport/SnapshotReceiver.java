@@ -106,7 +106,7 @@ final class SnapshotReceiver {
 
     private void receiveData(String name, long length) throws IOException {
         long left = length;
-        CRC32C crc = new CRC32C();
+        int crc = 0;
         // CREATE_NEW rejects duplicate names and existing links.
         try (FileChannel file =
                 FileChannel.open(into.path().resolve(name), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
@@ -118,7 +118,7 @@ final class SnapshotReceiver {
                 if (count == 0 || count > left) {
                     throw new ProtocolException("chunk of " + count + " bytes, but only " + left + " are left");
                 }
-                crc.update(data.duplicate());
+                crc = in.extend(crc);
                 while (data.hasRemaining()) {
                     file.write(data);
                 }
@@ -127,7 +127,7 @@ final class SnapshotReceiver {
                 receivedBytes.add(count);
             }
             expect(SnapshotWire.FILE_END);
-            if (fixed(in.payload().remaining() == 4).getInt() != (int) crc.getValue()) {
+            if (fixed(in.payload().remaining() == 4).getInt() != crc) {
                 throw new ProtocolException("wrong checksum of file " + name);
             }
             file.force(true);

@@ -1,5 +1,6 @@
 package dev.ashlar.raft.transport;
 
+import dev.ashlar.common.backup.Crc32c;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -64,7 +65,7 @@ final class SnapshotSender {
     private void sendFile(byte type, String name, FileChannel file) throws IOException {
         long length = file.size();
         out.write(SnapshotWire.file(type, name, length));
-        CRC32C crc = new CRC32C();
+        int crc = 0;
         for (long left = length; left > 0; ) {
             int count = (int) Math.min(left, chunk.length);
             ByteBuffer into = ByteBuffer.wrap(chunk, 0, count);
@@ -74,8 +75,9 @@ final class SnapshotSender {
                             "file " + name + " was truncated below " + length + " bytes while it was sent");
                 }
             }
-            crc.update(chunk, 0, count);
-            out.write(SnapshotWire.record(SnapshotWire.CHUNK, chunk, count));
+            int chunkCrc = Crc32c.of(chunk, count);
+crc = Crc32c.concatenated(crc, chunkCrc, count);
+            out.write(SnapshotWire.record(SnapshotWire.CHUNK, chunk, count, chunkCrc));
             sentBytes.add(count);
             left -= count;
         }

@@ -1,5 +1,7 @@
 package dev.ashlar.raft.transport;
 
+import dev.ashlar.common.backup.Crc32c;
+import dev.ashlar.common.backup.SnapshotRecords;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,8 +13,7 @@ import java.util.zip.CRC32C;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * Record format of a snapshot stream: u8 type, u32 length of the payload, u32 CRC32C of type, length and payload,
- * payload.
+ * The {@linkplain SnapshotRecords records} of a snapshot stream.
  *
  * <p>{@code Q} request: i32 group · {@code F} file: i64 length, name · {@code C} chunk: data · {@code E} end of a file:
  * u32 CRC32C of its data · {@code D} done: i64 applied index, i32 number of files, i64 total bytes · {@code X} failed:
@@ -25,10 +26,10 @@ import io.vertx.core.buffer.Buffer;
  */
 final class SnapshotWire {
     static final byte REQUEST = 'Q';
-    static final byte FILE = 'F';
-    static final byte CHUNK = 'C';
-    static final byte FILE_END = 'E';
-    static final byte DONE = 'D';
+    static final byte FILE = SnapshotRecords.FILE;
+    static final byte CHUNK = SnapshotRecords.CHUNK;
+    static final byte FILE_END = SnapshotRecords.FILE_END;
+    static final byte DONE = SnapshotRecords.DONE;
     static final byte FAILED = 'X';
     static final byte HELD = 'H';
     static final byte ORIGIN = 'O';
@@ -66,9 +67,9 @@ final class SnapshotWire {
                 ByteBuffer.allocate(8 + bytes.length).putLong(length).put(bytes).array());
     }
 
-    static Buffer fileEnd(CRC32C crc) {
+    static Buffer fileEnd(int crc) {
         return record(
-                FILE_END, ByteBuffer.allocate(4).putInt((int) crc.getValue()).array());
+                FILE_END, ByteBuffer.allocate(4).putInt(crc).array());
     }
 
     static Buffer done(long index, int files, long bytes) {
@@ -90,10 +91,14 @@ final class SnapshotWire {
     }
 
     static Buffer record(byte type, byte[] payload, int length) {
+        return record(type, payload, length, Crc32c.of(payload, length));
+    }
+
+    static Buffer record(byte type, byte[] payload, int length, int payloadCrc) {
         return Buffer.buffer(HEADER_BYTES + length)
                 .appendByte(type)
                 .appendInt(length)
-                .appendInt(crc(type, payload, length))
+                .appendInt(SnapshotRecords.crc(type, length, payloadCrc))
                 .appendBytes(payload, 0, length);
     }
 
@@ -103,46 +108,15 @@ final class SnapshotWire {
         }
     }
 
-    private static int crc(byte type, byte[] payload, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(type);
-        crc.update(ByteBuffer.allocate(4).putInt(0, length));
-        crc.update(payload, 0, length);
-        return (int) crc.getValue();
-    }
-
-    /** Reads records one after the other into one buffer. */
-    static final class Reader {
-        private final DataInputStream in;
-        private final byte[] payload = new byte[TransportLimits.CHUNK_BYTES_MAX];
-        private int length;
-
+    /** Reader of a peer's records. */
+    static final class Reader extends SnapshotRecords {
         Reader(InputStream in) {
-            this.in = new DataInputStream(in);
+            super(in);
         }
 
-        /** Reads and verifies the next record, and returns its type. */
-        byte next() throws IOException {
-            byte type = in.readByte();
-            length = in.readInt();
-            int crc = in.readInt();
-            if (length < 0 || length > payload.length) {
-                throw new ProtocolException("record of " + (length & 0xffffffffL) + " bytes");
-            }
-            in.readFully(payload, 0, length);
-            if (crc(type, payload, length) != crc) {
-                throw new ProtocolException("wrong checksum of a record");
-            }
-            return type;
-        }
-
-        /** The payload of the last record. The next record overwrites it. */
-        ByteBuffer payload() {
-            return ByteBuffer.wrap(payload, 0, length);
-        }
-
-        String text() {
-            return new String(payload, 0, length, StandardCharsets.US_ASCII);
+        @Override
+        protected IOException damaged(String reason) {
+            return new ProtocolException(reason);
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.ashlar.raft.transport;
 
+import dev.ashlar.common.backup.SnapshotRecords;
+
 /** Limits of the transport, in addition to the product's limits. Names end with the unit. */
 final class TransportLimits {
     /** Sockets with an unfinished handshake. One more closes the oldest, so a flood cannot lock out peers. */
@@ -30,7 +32,7 @@ final class TransportLimits {
     static final int FRAME_EAGER_BYTES_MAX = 2 << 20;
 
     /** Data of one chunk of a snapshot file. */
-    static final int CHUNK_BYTES_MAX = 256 << 10;
+    static final int CHUNK_BYTES_MAX = SnapshotRecords.PAYLOAD_BYTES_MAX;
 
     /** Bytes of a snapshot stream that are in flight within one process. */
     static final int STREAM_WINDOW_BYTES_MAX = 1 << 20;

@@ -52,6 +52,7 @@ public enum HttpCall {
     BACKUP("GET HEAD", "/v1/backup", Needs.ADMIN),
     RAISE_REVISION("POST", "/v1/revision", Needs.ADMIN),
     CLOSE_OR_OPEN_KEYS("PUT POST", "/v1/restore", Needs.ADMIN),
+    SEED("GET PUT DELETE", "/v1/seed", Needs.ADMIN),
     ARCHIVE_REPORT("PUT", "/v1/archive", Needs.ADMIN),
     ARCHIVE_MARK("GET", "/v1/archive/marks/{shard}", Needs.ADMIN),
     ARCHIVE_ENTRIES("GET", "/v1/archive/entries/{shard}", Needs.ADMIN),

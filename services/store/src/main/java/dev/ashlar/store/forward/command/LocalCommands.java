@@ -1,5 +1,7 @@
 package dev.ashlar.store.forward.command;
 
+import dev.ashlar.store.membership.ClusterMap;
+import dev.ashlar.common.cluster.SeedState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,16 +50,18 @@ public class LocalCommands {
 
     private final Vertx vertx;
     private final Replicas replicas;
+private final ClusterMap map;
     private final RequestDeadlines deadlines;
     private final LeaderLookups lookups;
     private final Budget budget;
 
     @Inject
     LocalCommands(
-            Vertx vertx, Replicas replicas, RequestDeadlines deadlines, LeaderLookups lookups, StoreMemory memory) {
+            Vertx vertx, Replicas replicas, ClusterMap map, RequestDeadlines deadlines, LeaderLookups lookups, StoreMemory memory) {
         this.budget = memory.budget();
         this.vertx = vertx;
         this.replicas = replicas;
+this.map = map;
         this.deadlines = deadlines;
         this.lookups = lookups;
     }
@@ -92,6 +96,10 @@ public class LocalCommands {
             throw new ApiException(
                     ErrorCode.NO_LEADER,
                     "the leader does not know yet that the cluster is finalized. Nothing was changed");
+        }
+        if (call.command() instanceof KvCommand.Lock && replica.kv().keyTable().isClosed() && map.seeding() != SeedState.FORMED) {
+            // A lock on the seeded store alone would be lost with its disk.
+            throw KeyTableStatus.closedError();
         }
         if (call.command() instanceof KvCommand.DeleteRange range && LeaderLookups.isSearch(call)) {
             lookups.delete(replica, call.keyspace(), range, call.idempotencyKey(), replicas.format(), told);

@@ -27,7 +27,7 @@ public final class Rows {
     public static final byte DATA = 'd';
     public static final byte HISTORY = 'h';
     public static final byte ANSWER = 'i';
-    static final byte ANSWER_ORDER = 'j';
+    public static final byte ANSWER_ORDER = 'j';
     public static final byte LOCK = 'l';
     public static final byte EXPIRY = 'x';
     public static final byte LOCK_EXPIRY = 'y';

@@ -1,5 +1,8 @@
 package dev.ashlar.cli.command;
 
+import dev.ashlar.backup.file.Backup;
+import dev.ashlar.backup.file.Checkpoint;
+import dev.ashlar.backup.file.CheckpointDownload;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -32,6 +35,7 @@ public final class BackupCommand implements Command {
     private Session root;
     private String file;
     private boolean verify;
+private boolean isCheckpoint;
     private ExcludedKeyspaces excluded;
 
     @Override
@@ -45,7 +49,9 @@ public final class BackupCommand implements Command {
                         "FILE",
                         "Must not exist; - is standard output, with --verify standard input. s3://BUCKET/KEY is an"
                                 + " object in S3; in s3://BUCKET/FOLDER/ the backup is named by its time.")
-                .flag("--verify", "Check FILE, which exists; needs no cluster.")
+                .flag("--checkpoint", "Copy the replicas' files instead of reading each key. That is faster, and so is the restore into a"
+        + " cluster that waits for it. The file also has deleted values that were not compacted yet.")
+.flag("--verify", "Check FILE, which exists; needs no cluster.")
                 .option(
                         ExcludedKeyspaces.OPTION,
                         "NAMES",
@@ -67,9 +73,13 @@ public final class BackupCommand implements Command {
             throw new CliException(
                     ExitCode.USAGE, "--verify checks the whole file: leave " + ExcludedKeyspaces.OPTION + " out");
         }
+        isCheckpoint = given.has("--checkpoint");
+        if (isCheckpoint && !excluded.isEmpty()) {
+            throw new CliException(ExitCode.USAGE, "a checkpoint has all keyspaces: leave --checkpoint or " + ExcludedKeyspaces.OPTION + " out");
+        }
         Progress progress = Progress.onTerminal(root.terminal().err(), verify ? "verify" : "backup");
         try {
-            Contents backup = verify ? checked(progress) : received(progress);
+            Backup backup = verify ? checked(progress) : received(progress);
             BackupSource.warn(file, backup, root.terminal());
             PrintStream to = file.equals("-") && !verify
                     ? root.terminal().err()
@@ -93,8 +103,8 @@ public final class BackupCommand implements Command {
                                     "etcd_keys",
                                     backup.etcdKeys() == 0 ? null : backup.etcdKeys(),
                                     "excluded_keyspaces",
-                                    lacking.isEmpty() ? null : lacking.names()))
-                            : file + (lacking.isEmpty() ? ": complete" : ": partial") + ", cluster " + cluster + ", "
+                                    lacking.isEmpty() ? null : lacking.names(), "checkpoint", backup instanceof Checkpoint ? true : null))
+                            : file + (lacking.isEmpty() ? ": complete" : ": partial") + (backup instanceof Checkpoint ? " checkpoint" : "") + ", cluster " + cluster + ", "
                                     + Counted.of(shards, "shard") + ", "
                                     + Counted.of(keys, "key")
                                     + etcdKeys(backup));
@@ -115,7 +125,7 @@ public final class BackupCommand implements Command {
         }
     }
 
-    private static String etcdKeys(Contents backup) {
+    private static String etcdKeys(Backup backup) {
         if (backup.etcdKeys() == 0) {
             return "";
         }
@@ -149,9 +159,9 @@ public final class BackupCommand implements Command {
         }
     }
 
-    private Contents checked(Progress progress) throws IOException {
+    private Backup checked(Progress progress) throws IOException {
         if (file.equals("-")) {
-            return Contents.verify(root.terminal().in(), progress);
+            return Backup.verify(root.terminal().in(), progress);
         }
         try (BackupSource source = BackupSource.newest(file, root.terminal())) {
             file = source.name();
@@ -159,29 +169,33 @@ public final class BackupCommand implements Command {
         }
     }
 
-    private Contents received(Progress progress) throws IOException, InterruptedException {
+    private Backup received(Progress progress) throws IOException, InterruptedException {
         if (file.equals("-")) {
-            return Download.to(new CheckedOutput(root.terminal().out()), root.stores(), excluded, progress);
+            return source(progress).writeTo(new CheckedOutput(root.terminal().out()));
         }
         if (S3Location.isS3(file)) {
             return uploaded(S3Location.parse(file), progress);
         }
         refuseIf(Files.exists(Path.of(file)));
-        return Download.to(Path.of(file), root.stores(), excluded, progress);
+        return Download.to(Path.of(file), source(progress));
     }
 
     /** Streams the backup into the bucket, so that it needs no local disk space. */
-    private Contents uploaded(S3Location location, Progress progress) throws IOException, InterruptedException {
+    private Backup uploaded(S3Location location, Progress progress) throws IOException, InterruptedException {
         String name = location.name().isEmpty() ? StoredBackup.newName() : location.name();
         try (Bucket bucket = BackupSource.bucket(location, root.terminal())) {
             file = bucket.address(name);
             refuseIf(bucket.exists(name));
             try (Upload upload = bucket.upload(name)) {
-                Contents backup = Download.to(upload, root.stores(), excluded, progress);
+                Backup backup = source(progress).writeTo(upload);
                 upload.complete();
                 return backup;
             }
         }
+    }
+
+    private Download.Source source(Progress progress) {
+        return isCheckpoint ? new CheckpointDownload(root.busyStores(), progress) : Download.logical(root.stores(), excluded, progress);
     }
 
     private void refuseIf(boolean exists) {

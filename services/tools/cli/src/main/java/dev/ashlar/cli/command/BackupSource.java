@@ -1,5 +1,6 @@
 package dev.ashlar.cli.command;
 
+import dev.ashlar.backup.file.Backup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,15 +25,18 @@ import dev.ashlar.cli.Terminal;
  *
  * @param name what to call the backup in messages
  */
-record BackupSource(String name, Path file, Contents contents, boolean isTemporary) implements AutoCloseable {
+record BackupSource(String name, Path file, Backup contents, boolean isTemporary) implements AutoCloseable {
     /**
      * Opens and verifies a backup.
      *
      * @param argument a file, {@code -}, {@code s3://BUCKET/KEY}, or {@code s3://BUCKET/FOLDER/} for the newest backup
      *     with keys
+     * @param isUsed whether a store or a conversion reads the file, and so verifies the data of a checkpoint
      */
-    static BackupSource of(String argument, Optional<String> keyspace, Terminal terminal) throws IOException {
-        BackupSource source = open(argument, terminal, backup -> backup.unfitFor(keyspace));
+static BackupSource of(String argument, Optional<String> keyspace, boolean isUsed, Terminal terminal) throws IOException {
+        BackupSource source = isUsed && isFile(argument)
+                ? new BackupSource(argument, Path.of(argument), Backup.inspect(Path.of(argument), Progress.onTerminal(terminal.err(), "verify")), false)
+                : open(argument, terminal, backup -> backup.unfitFor(keyspace));
         warn(source.name, source.contents, terminal);
         return source;
     }
@@ -43,16 +47,16 @@ record BackupSource(String name, Path file, Contents contents, boolean isTempora
     }
 
     /** Prints warnings for a partial backup, and for one that the backup and restore Jobs would reject. */
-    static void warn(String name, Contents backup, Terminal terminal) {
+    static void warn(String name, Backup backup, Terminal terminal) {
         backup.omission().ifPresent(what -> terminal.err().println("warning: the backup " + name + " " + what));
         backup.shortcoming().ifPresent(why -> terminal.err()
                 .println("warning: the backup " + name + " " + why
                         + ". If the cluster has lost its data, keep the older backups and restore one of them"));
     }
 
-    private static BackupSource open(String argument, Terminal terminal, Function<Contents, Optional<String>> unfit)
+    private static BackupSource open(String argument, Terminal terminal, Function<Backup, Optional<String>> unfit)
             throws IOException {
-        if (!argument.equals("-") && !S3Location.isS3(argument)) {
+        if (isFile(argument)) {
             return new BackupSource(argument, Path.of(argument), verify(Path.of(argument), terminal), false);
         }
         Path copy = Files.createTempDirectory("ashlar-").resolve("copy.backup");
@@ -76,8 +80,12 @@ record BackupSource(String name, Path file, Contents contents, boolean isTempora
         }
     }
 
+    private static boolean isFile(String argument) {
+        return !argument.equals("-") && !S3Location.isS3(argument);
+    }
+
     private static BackupSource choose(
-            Bucket bucket, Path copy, Terminal terminal, Function<Contents, Optional<String>> unfit)
+            Bucket bucket, Path copy, Terminal terminal, Function<Backup, Optional<String>> unfit)
             throws IOException {
         List<StoredBackup> backups = bucket.list();
         String rank = "the newest backup is ";
@@ -103,8 +111,8 @@ record BackupSource(String name, Path file, Contents contents, boolean isTempora
         return new BackupSource(bucket.address(name), copy, verify(copy, terminal), true);
     }
 
-    private static Contents verify(Path file, Terminal terminal) throws IOException {
-        return Contents.verify(file, Progress.onTerminal(terminal.err(), "verify"));
+    private static Backup verify(Path file, Terminal terminal) throws IOException {
+        return Backup.verify(file, Progress.onTerminal(terminal.err(), "verify"));
     }
 
     static Bucket bucket(S3Location location, Terminal terminal) throws IOException {

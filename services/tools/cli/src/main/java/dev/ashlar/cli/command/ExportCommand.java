@@ -1,5 +1,9 @@
 package dev.ashlar.cli.command;
 
+import dev.ashlar.backup.file.Checkpoint;
+import dev.ashlar.backup.file.Conversion;
+import java.nio.file.Path;
+import dev.ashlar.backup.file.Progress;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Base64;
@@ -42,7 +46,8 @@ public final class ExportCommand implements Command {
                         "Read the keys from a backup, as `ashlar restore` names it; needs no cluster."
                                 + " A key with a lease gets the TTL of its lease.")
                 .flag("--exact", "With --from: only the key that is named PREFIX.")
-                .examples(
+                .flag(StoreProgram.NATIVE, StoreProgram.NATIVE_HELP)
+.examples(
                         "  ashlar export app/ > app.jsonl",
                         "  ashlar export app/ | ashlar -k team-a import -                     copy keys into a keyspace",
                         "  ashlar export app/ --context prod | ashlar import - --context staging",
@@ -108,21 +113,23 @@ public final class ExportCommand implements Command {
     }
 
     /** Exports keys from a backup. It is verified in full first, so that keys of a damaged backup are never printed. */
-    private int fromBackup(Session root, Given given, String prefix) {
+    private int fromBackup(Session root, Given given, String prefix) throws InterruptedException {
         PrintStream out = root.terminal().out();
         PrintStream err = root.terminal().err();
         Optional<String> keyspace = root.namedKeyspace();
         Predicate<String> selected = given.has("--exact") ? prefix::equals : key -> key.startsWith(prefix);
         AtomicLong count = new AtomicLong();
         try (BackupSource source =
-                BackupSource.of(given.text("--from"), Optional.of(root.keyspace()), root.terminal())) {
-            Contents backup = source.contents();
+                BackupSource.of(given.text("--from"), Optional.of(root.keyspace()), true, root.terminal());
+Conversion conversion = StoreProgram.conversion(root.terminal(), given)) {
+            Path file = source.contents() instanceof Checkpoint ? conversion.run(source.file()) : source.file();
+            Contents backup = source.contents() instanceof Contents logical ? logical : Contents.verify(file, Progress.onTerminal(err, "verify"));
             if (keyspace.isPresent()
                     && backup.keyspaces().stream()
                             .noneMatch(saved -> saved.name().equals(keyspace.get()))) {
                 throw new CliException(ExitCode.NO, source.name() + " has no keyspace " + keyspace.get());
             }
-            long leftOut = Extract.keys(source.file(), backup, keyspace, selected, key -> {
+            long leftOut = Extract.keys(file, backup, keyspace, selected, key -> {
                 out.println(line(key.name(), key.value(), key.contentType(), key.ttlMs()));
                 count.incrementAndGet();
             });

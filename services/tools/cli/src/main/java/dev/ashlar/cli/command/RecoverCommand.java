@@ -21,13 +21,10 @@ import dev.ashlar.launch.Service;
  * runs the store's executable, which contains the state machine.
  */
 public final class RecoverCommand implements Command {
-    /** Seconds that the recovery process gets after SIGTERM to delete its temporary files. */
-    private static final long STOP_S = 20;
-
     @Override
     public Syntax syntax() {
         return RecoverArguments.syntax(true)
-                .flag("--native", "In a checkout: run the native executable of the store instead of its jar.")
+                .flag(StoreProgram.NATIVE, StoreProgram.NATIVE_HELP)
                 .examples(
                         "  ashlar recover --from s3://bucket/ashlar/ --list",
                         "  ashlar recover --from s3://bucket/ashlar/ --at 2027-01-31T14:05:09Z old.backup",
@@ -42,28 +39,6 @@ public final class RecoverCommand implements Command {
         } catch (ApiException invalid) {
             throw new CliException(ExitCode.USAGE, invalid.getMessage());
         }
-        List<String> command = new ArrayList<>(
-                ServicePrograms.of(session.terminal(), given.has("--native")).get(Service.STORE));
-        command.add("recover");
-        command.addAll(arguments);
-        try {
-            Process store = new ProcessBuilder(command).inheritIO().start();
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(store), "stop-recovery"));
-            return store.waitFor();
-        } catch (IOException e) {
-            throw new CliException(ExitCode.REFUSED, "the store's program cannot be run: " + e.getMessage());
-        }
-    }
-
-    /** Forwards SIGTERM to the recovery process. Unlike Ctrl-C, that signal reaches only this process. */
-    private static void stop(Process store) {
-        store.destroy();
-        try {
-            if (!store.waitFor(STOP_S, TimeUnit.SECONDS)) {
-                store.destroyForcibly();
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        return StoreProgram.recover(session.terminal(), given, arguments, ProcessBuilder.Redirect.INHERIT);
     }
 }

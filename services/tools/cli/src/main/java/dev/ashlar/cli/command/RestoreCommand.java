@@ -1,5 +1,7 @@
 package dev.ashlar.cli.command;
 
+import dev.ashlar.backup.file.Conversion;
+import dev.ashlar.backup.restore.Restorer;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -46,7 +48,9 @@ public final class RestoreCommand implements Command {
                                 + " no key is ever overwritten. Values, content types and remaining TTLs"
                                 + " are kept. Revisions (ETags) continue above those of the backup if the cluster is"
                                 + " finalized; otherwise they start over.",
-                        "A snapshot (etcdctl snapshot save) of a keyspace other than default needs no empty cluster:"
+                        "A checkpoint seeds a new cluster that waits for a restore and has the same number of shards. For any other"
+        + " use it is converted first, which needs the store's program, and twice its size in ASHLAR_SORT_DIR.",
+"A snapshot (etcdctl snapshot save) of a keyspace other than default needs no empty cluster:"
                                 + " only that keyspace must be new or deleted.",
                         "An interrupted restore keeps what it has written, and --resume writes the rest. For one key"
                                 + " or prefix see `ashlar export --from`. The default of --timeout is 60s here.")
@@ -80,7 +84,8 @@ public final class RestoreCommand implements Command {
                         "NAME[:PASSWORD]",
                         "With --prefix: one of etcd's users, if the keyspace requires a login. Other users see the"
                                 + " arguments of a process, so give the password in ETCDCTL_PASSWORD.")
-                .examples(
+                .flag(StoreProgram.NATIVE, StoreProgram.NATIVE_HELP)
+.examples(
                         "  ashlar restore ashlar-2026-01-31.backup",
                         "  ashlar restore --resume ashlar-2026-01-31.backup   after an interruption",
                         "  ashlar restore s3://my-bucket/ashlar/              the newest backup with keys",
@@ -94,16 +99,16 @@ public final class RestoreCommand implements Command {
         PrintStream err = session.terminal().err();
         Optional<String> user = user(session, given);
         long timeoutMs = session.timeoutMs(TIMEOUT_MS);
-        String sortDirectory = session.terminal().variable("ASHLAR_SORT_DIR", System.getProperty("java.io.tmpdir"));
+        
         Restore.Settings settings =
-                new Restore.Settings(Duration.ofMillis(timeoutMs), Optional.of(Path.of(sortDirectory)));
+                new Restore.Settings(Duration.ofMillis(timeoutMs), Optional.of(StoreProgram.scratch(session.terminal())));
         try (BackupSource source = BackupSource.of(
-                        given.text("FILE"), Optional.of(ONLY).filter(given::has).map(given::text), session.terminal());
+                        given.text("FILE"), Optional.of(ONLY).filter(given::has).map(given::text), !given.has("--dry-run"), session.terminal());
+Conversion conversion = StoreProgram.conversion(session.terminal(), given);
                 ApiClient stores = session.busyStores(timeoutMs)) {
             Request request = request(session, given, user, source.name());
             String label = given.has(ONLY) ? "" : "note: ";
-            Restore restore = new Restore(
-                    stores, source.file(), source.contents(), request, settings, note -> err.println(label + note));
+            Restorer restore = Restorer.of(stores, source.file(), source.contents(), conversion, request, settings, note -> err.println(label + note));
             Plan.Steps plan = restore.plan();
             if (given.has("--dry-run")) {
                 return print(session, plan);
@@ -180,7 +185,7 @@ public final class RestoreCommand implements Command {
         return ExitCode.OK.number();
     }
 
-    private static Restore.Result write(PrintStream err, Restore restore, Plan.Steps plan, Request request)
+    private static Restore.Result write(PrintStream err, Restorer restore, Plan.Steps plan, Request request)
             throws InterruptedException {
         String resume = "What was restored stays; continue with --resume: " + request.resumeCommand();
         try {

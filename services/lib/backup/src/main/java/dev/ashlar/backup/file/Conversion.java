@@ -1,0 +1,65 @@
+package dev.ashlar.backup.file;
+
+import dev.ashlar.common.disk.FileTree;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.nio.file.Path;
+import java.io.File;
+
+/**
+ * Converts a checkpoint into a logical backup, in a temporary directory that {@link #close} deletes. Only the store's program
+ * can read a checkpoint's rows.
+ */
+public final class Conversion implements AutoCloseable {
+    /** The store's conversion. */
+    @FunctionalInterface
+    public interface Program {
+        void convert(Path checkpoint, Path output) throws IOException, InterruptedException;
+    }
+
+    /** The conversion cannot succeed as it is set up. */
+    public static final class ImpossibleException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        public ImpossibleException(String why) {
+            super("the checkpoint must be converted for this, and " + why);
+        }
+    }
+
+    private final Program program;
+    private final Optional<Path> scratch;
+    private final int freePercentMin;
+    private Optional<Path> directory = Optional.empty();
+
+    /** @param freePercentMin share of the scratch disk that must remain free */
+    public Conversion(Program program, Optional<Path> scratch, int freePercentMin) {
+        this.program = program;
+        this.scratch = scratch;
+        this.freePercentMin = freePercentMin;
+    }
+
+    /** Returns the logical backup, which has the checkpoint's file name. */
+    public Path run(Path checkpoint) throws IOException, InterruptedException {
+        long neededBytes = 2 * Files.size(checkpoint);
+        Optional<File> disk = scratch.map(Path::toFile).filter(File::isDirectory);
+        if (disk.filter(found -> found.getUsableSpace() - found.getTotalSpace() / 100 * freePercentMin >= neededBytes).isEmpty()) {
+            throw new ImpossibleException("that needs " + neededBytes + " bytes of scratch space"
+                    + scratch.map(path -> ", which " + path + " lacks").orElse("") + ". Set ASHLAR_SORT_DIR to a directory with room");
+        }
+        directory = Optional.of(Files.createTempDirectory(scratch.orElseThrow(), "ashlar-"));
+        Path output = directory.get().resolve(checkpoint.getFileName()).toAbsolutePath();
+        // For Ctrl-C. The files are deleted in reverse order.
+        List.of(directory.get(), output).forEach(path -> path.toFile().deleteOnExit());
+        program.convert(checkpoint.toAbsolutePath(), output);
+        return output;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (directory.isPresent()) {
+            FileTree.delete(directory.get());
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package dev.ashlar.backup.restore;
+
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.backup.file.Backup;
+import dev.ashlar.backup.file.Checkpoint;
+import java.util.function.Consumer;
+import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.Conversion;
+import java.io.IOException;
+import java.nio.file.Path;
+import dev.ashlar.backup.file.Progress;
+
+
+/** The restore of a backup of either kind. An object runs one plan, on one thread. */
+public sealed interface Restorer permits Restore, CheckpointRestore {
+    /** @param conversion used if the backup is a checkpoint that cannot seed the cluster */
+    static Restorer of(ApiClient stores, Path file, Backup backup, Conversion conversion, Request request, Restore.Settings settings, Consumer<String> notes) {
+        return switch (backup) {
+            case Contents logical -> new Restore(stores, file, logical, request, settings, notes);
+            case Checkpoint checkpoint -> new CheckpointRestore(stores, file, checkpoint, conversion, request, settings, notes);
+        };
+    }
+
+    /**
+     * Plans the restore, and changes nothing in the cluster.
+     *
+     * @throws RefusedException if the restore cannot begin. A Job whose next attempt may succeed gets an IOException
+     */
+    Plan.Steps plan() throws IOException, InterruptedException;
+
+    Restore.Result run(Plan.Steps plan, Progress progress) throws IOException, InterruptedException;
+}

@@ -1,0 +1,77 @@
+package dev.ashlar.mvcc;
+
+import java.util.ArrayList;
+import dev.ashlar.common.backup.BackupReader;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import dev.ashlar.etcd.proto.KeyVersion;
+import dev.ashlar.etcd.proto.KeyspaceCounters;
+import java.util.List;
+
+
+/**
+ * Turns a keyspace of a checkpoint into one whose restore lacks only its last row. The {@link KeyspaceRestorer} then opens
+ * it. For rows that have no Raft log yet.
+ */
+public final class KeyspaceReset {
+    private final Table.Changing table;
+    private final int number;
+    private final RowKeys rows;
+
+    public KeyspaceReset(Table.Changing table, int number) {
+        this.table = table;
+        this.number = number;
+        this.rows = new RowKeys(number);
+    }
+
+    /** Raises the revision above any that the saved keyspace can have reached after its backup. */
+    public void raiseRevision(long nowMs) throws IOException {
+        KeyspaceCounters counters = Keyspace.counters(table, number);
+        write(counters.toBuilder().setRevision(BackupReader.revisionAfter(counters.getRevision(), nowMs)));
+    }
+
+    /** Moves the end of a key's ttl. */
+    public void setExpiry(ByteString key, long expiresAtMs) throws IOException {
+        byte[] row = rows.newest(key);
+        // A get would drop the row's copy of the value.
+        List<byte[]> found = new ArrayList<>();
+        table.scan(row, RowKeys.after(row), (_, version) -> found.add(version));
+        for (byte[] version : found) {
+            table.put(row, KeyVersion.parseFrom(version).toBuilder().setExpiresAtMs(expiresAtMs).build().toByteArray());
+        }
+    }
+
+    /**
+     * Deletes the next replaced versions and deletions, and frees their quota.
+     *
+     * @param from the result of the previous step; empty for the first
+     * @return empty after the last step
+     */
+    public ByteString deleteHistory(ByteString from) throws IOException {
+        Keyspace keyspace = new Keyspace(table, number, ReadBudget.ofCommands());
+        Cleaner cleaner = new Cleaner(keyspace, Long.MAX_VALUE);
+        ByteString next = cleaner.step(from, keyspace.revision() + 1);
+        keyspace.command.moveTo(table);
+        write(keyspace.counters.toBuilder().setBytes(keyspace.bytes() - cleaner.freedBytes()));
+        return next;
+    }
+
+    /** @param restoreId empty for a key table without a name, which no restore opens */
+    public void close(String restoreId) throws IOException {
+        KeyspaceCounters counters = Keyspace.counters(table, number);
+        table.delete(rows.marks());
+        write(KeyspaceCounters.newBuilder()
+                .setRevision(counters.getRevision())
+                .setCompacted(counters.getRevision())
+                .setBytes(counters.getBytes())
+                .setChangedBytes(counters.getChangedBytes())
+                .setJoin(counters.getJoin())
+                .setUsed(counters.getUsed())
+                .setRestoring(!restoreId.isEmpty())
+                .setBackup(restoreId));
+    }
+
+    private void write(KeyspaceCounters.Builder counters) {
+        table.put(rows.counters(), counters.build().toByteArray());
+    }
+}

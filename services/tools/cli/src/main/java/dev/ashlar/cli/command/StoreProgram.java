@@ -1,0 +1,72 @@
+package dev.ashlar.cli.command;
+
+import java.util.ArrayList;
+import dev.ashlar.cli.CliException;
+import dev.ashlar.backup.file.Conversion;
+import dev.ashlar.cli.ExitCode;
+import dev.ashlar.common.syntax.Given;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.nio.file.Path;
+import dev.ashlar.cli.dev.ServicePrograms;
+import dev.ashlar.cli.Terminal;
+import java.util.concurrent.TimeUnit;
+import dev.ashlar.launch.Service;
+
+/** Runs {@code recover} in the store's executable, which contains the state machine. */
+final class StoreProgram {
+    static final String NATIVE = "--native";
+    static final String NATIVE_HELP = "In a checkout: run the native executable of the store instead of its jar.";
+
+    /** Seconds that the process gets after SIGTERM to delete its temporary files. */
+    private static final long STOP_S = 20;
+
+    private StoreProgram() {}
+
+    /** Returns the exit code. */
+    static int recover(Terminal terminal, Given given, List<String> arguments, ProcessBuilder.Redirect output) throws InterruptedException {
+        List<String> command = new ArrayList<>(ServicePrograms.of(terminal, given.has(NATIVE)).get(Service.STORE));
+        command.add("recover");
+        command.addAll(arguments);
+        try {
+            Process store = new ProcessBuilder(command).inheritIO().redirectOutput(output).start();
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(store), "stop-recovery"));
+            return store.waitFor();
+        } catch (IOException e) {
+            throw new CliException(ExitCode.REFUSED, "the store's program cannot be run: " + e.getMessage());
+        }
+    }
+
+    /** Where a restore may write temporary files. */
+    static Path scratch(Terminal terminal) {
+        return Path.of(terminal.variable("ASHLAR_SORT_DIR", System.getProperty("java.io.tmpdir")));
+    }
+
+    static Conversion conversion(Terminal terminal, Given given) {
+        Conversion.Program program = (checkpoint, output) -> {
+            int exitCode;
+            try {
+                exitCode = recover(terminal, given, List.of("--from", checkpoint.toString(), output.toString()), ProcessBuilder.Redirect.DISCARD);
+            } catch (CliException missing) {
+                throw new Conversion.ImpossibleException("that needs the store's program: " + missing.getMessage());
+            }
+            if (exitCode != 0) {
+                throw new IOException("the conversion of the checkpoint failed with exit code " + exitCode);
+            }
+        };
+        return new Conversion(program, Optional.of(scratch(terminal)), 0);
+    }
+
+    /** Forwards SIGTERM to the process. Unlike Ctrl-C, that signal reaches only the command line. */
+    private static void stop(Process store) {
+        store.destroy();
+        try {
+            if (!store.waitFor(STOP_S, TimeUnit.SECONDS)) {
+                store.destroyForcibly();
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
