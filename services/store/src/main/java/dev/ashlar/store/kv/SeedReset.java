@@ -82,8 +82,8 @@ public final class SeedReset {
         state.reload();
         if (mark.isPresent()) {
             // A full keyspace refuses the put, and must not keep the mark of the saved cluster.
-            apply(new KvCommand.Delete(ShardManifest.RESTORE_MARK, new Precondition.None()));
-            apply(new KvCommand.Put(ShardManifest.RESTORE_MARK, mark.get().getBytes(StandardCharsets.UTF_8), "text/plain", new Precondition.None(), 0));
+            apply(new KvCommand.Delete(ShardManifest.RESTORE_MARK, Precondition.NONE));
+            apply(new KvCommand.Put(ShardManifest.RESTORE_MARK, mark.get().getBytes(StandardCharsets.UTF_8), "text/plain", Precondition.NONE, 0));
         }
         apply(new KvCommand.Closing(true));
         state.advance(state.appliedIndex() + SKIPPED_ENTRIES);

@@ -1,0 +1,110 @@
+package dev.ashlar.backup.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Arrays;
+import dev.ashlar.common.backup.BackupException;
+import dev.ashlar.common.backup.BackupHeader;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import dev.ashlar.common.backup.CheckpointFile;
+import dev.ashlar.common.backup.Crc32c;
+import java.nio.file.Files;
+import java.util.HexFormat;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import dev.ashlar.common.backup.ShardManifest;
+import dev.ashlar.common.backup.SnapshotRecords;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class CheckpointTest {
+    /** A checkpoint of 0.6.0 with one shard, whose only file has three bytes. */
+    private static final String RELEASED = "@@";
+
+    private static final BackupHeader HEADER = new BackupHeader("cluster", 1_800_000_000_000L, "0.6.0", 1);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void theBytesOfTheFileNeverChange() throws IOException {
+        assertThat(HexFormat.of().formatHex(file(4, ""))).isEqualTo(RELEASED);
+        assertThat(verify(HexFormat.of().parseHex(RELEASED))).isEqualTo(new Checkpoint(HEADER, List.of(manifest(4, ""))));
+    }
+
+    @Test
+    void aKeyOfBothApisCountsOnce() throws IOException {
+        Backup backup = verify(file(4, ""));
+
+        assertThat(List.of(backup.keys(), backup.etcdKeys(), backup.allKeys())).containsExactly(5L, 7L, 7L);
+        assertThat(backup.shortcoming()).isEmpty();
+    }
+
+    @Test
+    void aCheckpointOfAPartlyRestoredClusterReplacesNoOlderBackup() throws IOException {
+        assertThat(verify(file(4, "begun a.backup")).shortcoming()).hasValue("comes from a partly restored cluster");
+    }
+
+    @Test
+    void everyChangedByteEveryTruncationAndTrailingDataAreRefused() throws IOException {
+        byte[] file = file(4, "");
+        for (int at = 0; at < file.length; at++) {
+            byte[] changed = file.clone();
+            changed[at] ^= 0x10;
+            byte[] cut = Arrays.copyOf(file, at);
+
+            assertThatThrownBy(() -> verify(changed)).as("byte %d", at).isInstanceOf(BackupException.class);
+            assertThatThrownBy(() -> verify(cut)).as("%d bytes", at).isInstanceOf(BackupException.class);
+            Path truncated = Files.write(directory.resolve("cut"), cut);
+            assertThatThrownBy(() -> Backup.inspect(truncated, Progress.silent())).as("%d bytes", at).isInstanceOf(BackupException.class);
+        }
+        assertThatThrownBy(() -> verify(Arrays.copyOf(file, file.length + 1))).isInstanceOf(BackupException.class);
+    }
+
+    @Test
+    void aNewerDataFormatIsRefusedAndAnOlderOneSeedsNothing() throws IOException {
+        assertThatThrownBy(() -> verify(file(5, ""))).hasMessageContaining("restore it with a newer version");
+        assertThat(((Checkpoint) verify(file(3, ""))).canSeed()).isFalse();
+    }
+
+    @Test
+    void aDirectoryOrdersCheckpointsByTheTimeInTheirHeader() throws IOException {
+        Files.write(directory.resolve("a.backup"), file(4, ""));
+
+        assertThat(StoredBackup.in(directory)).containsExactly(new StoredBackup("a.backup", HEADER.createdMs(), false));
+    }
+
+    private static Backup verify(byte[] file) throws IOException {
+        return Backup.verify(new ByteArrayInputStream(file), Progress.silent());
+    }
+
+    private static ShardManifest manifest(int format, String mark) {
+        return new ShardManifest(0, format, "10.4.2", 9, 5, new TreeMap<>(Map.of("default", 5L, "team", 2L)), mark);
+    }
+
+    private static byte[] file(int format, String mark) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        byte[] data = {1, 2, 3};
+        CheckpointFile.writeHeader(out, HEADER);
+        record(out, 'F', ByteBuffer.allocate(9).putLong(data.length).put((byte) 'a').array());
+        record(out, 'C', data);
+        record(out, 'E', ByteBuffer.allocate(4).putInt(Crc32c.of(data, data.length)).array());
+        record(out, 'D', ByteBuffer.allocate(20).putLong(7).putInt(1).putLong(data.length).array());
+        manifest(format, mark).writeTo(out);
+        CheckpointFile.writeEnd(out, HEADER);
+        return out.toByteArray();
+    }
+
+    private static void record(OutputStream out, char type, byte[] payload) throws IOException {
+        int crc = SnapshotRecords.crc((byte) type, payload.length, Crc32c.of(payload, payload.length));
+        out.write(ByteBuffer.allocate(9).put((byte) type).putInt(payload.length).putInt(crc).array());
+        out.write(payload);
+    }
+}

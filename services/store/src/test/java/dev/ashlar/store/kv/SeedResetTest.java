@@ -1,0 +1,132 @@
+package dev.ashlar.store.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import dev.ashlar.store.legacy.Formats1To3;
+import java.io.IOException;
+import dev.ashlar.store.kv.row.Item;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.store.keyspace.KeyspaceSubmission;
+import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvCommandCodec;
+import dev.ashlar.store.kv.command.KvEnvelope;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.raft.state.RocksResources;
+import dev.ashlar.store.keyspace.RowCache;
+import dev.ashlar.common.backup.ShardManifest;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
+import dev.ashlar.mvcc.Keyspace;
+import dev.ashlar.raft.LogEntry;
+import dev.ashlar.etcd.proto.Migration;
+
+class SeedResetTest {
+    private static final long SAVED_MS = 1_800_000_000_000L;
+    private static final long REVISION = 5_000_000_000_000L;
+    /** More than one step of the reset. */
+    private static final int KEYS = 2_500;
+
+    private final RocksResources resources = new RocksResources(RocksResources.Budget.of(8 << 20, 8 << 20));
+    private KvStateMachine state;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void openWithKeyTable() throws IOException {
+        open();
+        apply(KeyspaceSubmission.encode(KeyspaceCommand.newBuilder().setStampMs(SAVED_MS).setMigration(Migration.newBuilder().setShared(true)).build()));
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        state.close();
+        resources.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {86_400_000, 100, 0, -100, -86_400_000})
+    void everyKeyKeepsItsValueItsEtagAndItsRemainingTtlWhereverTheClockGoes(long laterMs) throws IOException {
+        for (int i = 0; i < KEYS; i++) {
+            put("key-" + i, "value-" + i, 10_000 + i);
+        }
+
+        reset(SAVED_MS + laterMs, Optional.empty());
+
+        try (KvView view = state.reader().view()) {
+            assertThat(view.timeMs()).isEqualTo(SAVED_MS + laterMs);
+            for (int i = 0; i < KEYS; i++) {
+                Item item = view.get("key-" + i).orElseThrow();
+                assertThat(item.value()).asString().isEqualTo("value-" + i);
+                assertThat(item.revision()).isEqualTo(i + 1);
+                assertThat(item.expiresAtMs() - view.timeMs()).isEqualTo(10_000 + i);
+            }
+        }
+        assertThat(state.reader().dueExpiries(SAVED_MS + laterMs + 9_999, KEYS)).isEmpty();
+        assertThat(state.reader().dueExpiries(SAVED_MS + laterMs + 20_000, 2 * KEYS)).hasSize(KEYS);
+    }
+
+    @Test
+    void oldVersionsLocksAndTheHistoryAreGoneAndEverythingIsClosed() throws IOException {
+        put("key", "value", 0);
+        long bytesOfOneVersion = state.reader().readKeyspace(Keyspaces.DEFAULT, Keyspace::bytes);
+        for (int i = 0; i < KEYS; i++) {
+            put("key", "value", 0);
+        }
+        apply(new KvCommand.Lock("lock", "owner", 60_000));
+
+        reset(SAVED_MS, Optional.empty());
+
+        assertThat(state.reader().readKeyspace(Keyspaces.DEFAULT, Keyspace::bytes)).isBetween(bytesOfOneVersion, 2 * bytesOfOneVersion - 1);
+        assertThat(state.reader().lockHolder("lock", SAVED_MS)).isEmpty();
+        assertThat(state.reader().historyFirst()).isZero();
+        assertThat(state.reader().revision()).isEqualTo(REVISION);
+        assertThat(state.reader().keyTable().isClosed()).isTrue();
+        assertThat(state.reader().readKeyspace(Keyspaces.DEFAULT, Keyspace::isBeingRestored)).isTrue();
+    }
+
+    @Test
+    void theJobsMarkReplacesTheSavedOneAtANewRevision() throws IOException {
+        put(ShardManifest.RESTORE_MARK, "done old.backup", 0);
+
+        reset(SAVED_MS, Optional.of("begun new.backup"));
+
+        try (KvView view = state.reader().view()) {
+            Item mark = view.get(ShardManifest.RESTORE_MARK).orElseThrow();
+            assertThat(mark.value()).asString().isEqualTo("begun new.backup");
+            assertThat(mark.revision()).isGreaterThan(REVISION);
+        }
+    }
+
+    private void reset(long nowMs, Optional<String> mark) throws IOException {
+        new SeedReset(state, true).run("id", nowMs, REVISION, mark);
+        state.close();
+        open();
+    }
+
+    private void open() throws IOException {
+        state = KvStateMachine.open(resources, new RowCache(), new Formats1To3(), directory.resolve("state"));
+    }
+
+    private void put(String key, String value, long ttlMs) throws IOException {
+        apply(new KvCommand.Put(key, value.getBytes(StandardCharsets.UTF_8), "text/plain", Precondition.NONE, ttlMs));
+    }
+
+    private void apply(KvCommand command) throws IOException {
+        apply(KvCommandCodec.encode(KvEnvelope.of(command, SAVED_MS, Optional.empty())));
+    }
+
+    private void apply(byte[] command) throws IOException {
+        state.apply(new LogEntry(state.appliedIndex() + 1, List.of(command), List.of()));
+        state.endOfTurn();
+    }
+}
