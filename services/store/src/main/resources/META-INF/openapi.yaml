@@ -716,7 +716,7 @@ paths:
           description: 'With missing, a line for each key: CREATED, EXISTS, LEASE_GONE or TOO_LARGE. With count, JSON'
           content:
             text/plain: {schema: {type: string}}
-            application/json: {schema: {type: object, properties: {keys: {type: integer, format: int64}, expiring_keys: {type: integer, format: int64}, last_key: {type: string, description: In base64; empty on the last page}}, required: [keys, expiring_keys, last_key]}}
+            application/json: {schema: {type: object, properties: {keys: {type: integer, format: int64}, expiring_keys: {type: integer, format: int64}, backup: {type: string}, last_key: {type: string, description: In base64; empty on the last page}}, required: [keys, expiring_keys, last_key]}}
         '204': {description: The rows are restored}
         '400': {$ref: '#/components/responses/invalid'}
         '401': {$ref: '#/components/responses/unauthenticated'}

@@ -1,6 +1,5 @@
 package dev.ashlar.coordinator.boot;
 
-import dev.ashlar.common.cluster.SeedState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -34,6 +33,7 @@ import dev.ashlar.common.cluster.BootstrapStatus;
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.cluster.Phase;
 import dev.ashlar.common.cluster.ProcessReport;
+import dev.ashlar.common.cluster.SeedState;
 import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.coordinator.bootstrap.Answer;
@@ -354,7 +354,7 @@ public class CoordinatorNode {
                 int newest = DataDirectory.newestFormat();
                 running.control().coordinatorsRead(membersBelow(newest).isEmpty() ? newest : 0);
                 running.control().tick();
-hurrySeeding();
+                hurrySeeding();
                 running.control().coordinatorsSilent(silentMembers());
                 recordCrashes();
                 changeMembers();
@@ -391,14 +391,15 @@ hurrySeeding();
             try {
                 running = GroupStart.start(vertx, config, directory, file, content, peers, access);
                 waitingFor = "";
-running.control().awaitRestore(config.awaitRestore());
-if (config.automaticRollout()) {
+                running.control().awaitRestore(config.awaitRestore());
+                if (config.automaticRollout()) {
                     rollouts = Optional.of(RolloutLoop.start(
                             vertx,
                             access,
                             json,
                             running.control(),
-                            running.formation().clusterId(), config.awaitRestore()));
+                            running.formation().clusterId(),
+                            config.awaitRestore()));
                 }
             } catch (StateDamagedException damaged) {
                 exitToRejoin(damaged.getMessage());

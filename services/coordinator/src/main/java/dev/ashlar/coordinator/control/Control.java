@@ -1,11 +1,8 @@
 package dev.ashlar.coordinator.control;
 
-import java.util.HashMap;
-import dev.ashlar.coordinator.placement.InitialPlacement;
-import dev.ashlar.common.cluster.SeedState;
-import dev.ashlar.coordinator.placement.Seeding;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +20,7 @@ import dev.ashlar.common.cluster.HeartbeatResponse;
 import dev.ashlar.common.cluster.OrderResult;
 import dev.ashlar.common.cluster.RegisterRequest;
 import dev.ashlar.common.cluster.RegisterResponse;
+import dev.ashlar.common.cluster.SeedState;
 import dev.ashlar.common.cluster.StopRequest;
 import dev.ashlar.common.cluster.StoreEvent;
 import dev.ashlar.common.error.ApiException;
@@ -31,6 +29,8 @@ import dev.ashlar.coordinator.group.ClusterGroup;
 import dev.ashlar.coordinator.membership.Fencing;
 import dev.ashlar.coordinator.membership.Observed;
 import dev.ashlar.coordinator.membership.Timing;
+import dev.ashlar.coordinator.placement.InitialPlacement;
+import dev.ashlar.coordinator.placement.Seeding;
 import dev.ashlar.coordinator.placement.StoreOrders;
 import dev.ashlar.coordinator.state.Applied.Outcome;
 import dev.ashlar.coordinator.state.ClusterCommand;
@@ -165,9 +165,9 @@ public final class Control {
         }
         long nowMs = monotonicMs.getAsLong();
         leading.seeds().put(id, SeedState.of(beat.seed()));
-leading.observations().onHeartbeat(state, id, beat, nowMs);
-        
-beat.results().forEach(result -> recordResult(leading, state, id, result));
+        leading.observations().onHeartbeat(state, id, beat, nowMs);
+
+        beat.results().forEach(result -> recordResult(leading, state, id, result));
         StorePhases phases = phases(leading, nowMs);
         for (StoreEvent notice : leading.newNotices(id, beat)) {
             // A process reports one crash at most, which the previous leader may have recorded.
@@ -180,13 +180,15 @@ beat.results().forEach(result -> recordResult(leading, state, id, result));
         NumberedView view =
                 leading.view(ClusterViews.shards(state, observed, nowMs), ClusterViews.stores(state, phases));
         boolean known = view.number() == beat.view();
-Seeding seeding = seeding(leading, observed, nowMs);
+        Seeding seeding = seeding(leading, observed, nowMs);
         return new HeartbeatResponse(
                 false,
                 state.meta().mapEpoch(),
                 known ? List.of() : view.shards(),
                 known ? List.of() : view.stores(),
-                StoreOrders.ordersFor(id, state, observed, nowMs).stream().map(order -> seeding.order(order, id, state)).toList(),
+                StoreOrders.ordersFor(id, state, observed, nowMs).stream()
+                        .map(order -> seeding.order(order, id, state))
+                        .toList(),
                 state.meta().formatVersion(),
                 view.number());
     }
@@ -318,7 +320,8 @@ Seeding seeding = seeding(leading, observed, nowMs);
             Optional<ClusterCommand> placement = commands.stream()
                     .filter(command -> command instanceof ClusterCommand.PlaceShards && !isPlacementDelayed(state))
                     .findFirst()
-                    .flatMap(ordinary -> seeding(leading, observed, nowMs).placement((ClusterCommand.PlaceShards) ordinary));
+                    .flatMap(ordinary ->
+                            seeding(leading, observed, nowMs).placement((ClusterCommand.PlaceShards) ordinary));
             commands.removeIf(ClusterCommand.PlaceShards.class::isInstance);
             placement.ifPresent(commands::add);
             commands.addAll(damageEvents(leading, state, observed));
@@ -378,16 +381,22 @@ Seeding seeding = seeding(leading, observed, nowMs);
     public SeedState seeding() {
         ClusterState state = group.state();
         long nowMs = monotonicMs.getAsLong();
-        return session().map(leading -> {
-            Observed observed = leading.observations().snapshot();
-            boolean mayPlace = InitialPlacement.decide(state, observed, nowMs, 0).isPresent() && !isPlacementDelayed(state);
-            return seeding(leading, observed, nowMs).state(state, mayPlace);
-        }).orElse(SeedState.UNKNOWN);
+        return session()
+                .map(leading -> {
+                    Observed observed = leading.observations().snapshot();
+                    boolean mayPlace =
+                            InitialPlacement.decide(state, observed, nowMs, 0).isPresent()
+                                    && !isPlacementDelayed(state);
+                    return seeding(leading, observed, nowMs).state(state, mayPlace);
+                })
+                .orElse(SeedState.UNKNOWN);
     }
 
     private Seeding seeding(Session leading, Observed observed, long nowMs) {
         Map<StoreId, SeedState> reports = new HashMap<>(leading.seeds());
-        reports.keySet().removeIf(store -> observed.store(store).filter(seen -> seen.freshAt(nowMs)).isEmpty());
+        reports.keySet().removeIf(store -> observed.store(store)
+                .filter(seen -> seen.freshAt(nowMs))
+                .isEmpty());
         return new Seeding(awaitsRestore, reports);
     }
 

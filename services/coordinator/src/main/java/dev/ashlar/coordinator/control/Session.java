@@ -1,7 +1,5 @@
 package dev.ashlar.coordinator.control;
 
-import java.util.concurrent.ConcurrentHashMap;
-import dev.ashlar.common.cluster.SeedState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -9,11 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.HeartbeatRequest;
 import dev.ashlar.common.cluster.OrderResult;
+import dev.ashlar.common.cluster.SeedState;
 import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreEvent;
 import dev.ashlar.common.cluster.StoreInfo;
@@ -40,7 +40,7 @@ final class Session {
     private final Map<String, String> reportedCrashes = new HashMap<>();
     private final Map<StoreId, LastNotice> lastNotices = new HashMap<>();
     private final Map<StoreId, SeedState> seeds = new ConcurrentHashMap<>();
-private List<String> silentCoordinators = List.of();
+    private List<String> silentCoordinators = List.of();
     private NumberedView view;
     private CompletableFuture<Void> inFlight = CompletableFuture.completedFuture(null);
 

@@ -77,7 +77,8 @@ final class Checks {
                 list("warnings", beat.warnings(), Limits.WARNINGS_MAX).stream()
                         .map(Checks::shortened)
                         .toList(),
-                text("node", beat.node()), text("seed", beat.seed()));
+                text("node", beat.node()),
+                text("seed", beat.seed()));
     }
 
     private static RolloutTarget valid(RolloutTarget target) {

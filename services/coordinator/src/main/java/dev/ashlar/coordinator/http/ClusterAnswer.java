@@ -61,7 +61,8 @@ public class ClusterAnswer {
         GroupHealth group = GroupHealth.of(node, running.group());
         Health health = leading.isPresent()
                 ? Health.of(state, phases.observed(), node.silentMembers(), phases.nowMs())
-                        .during(running.control().seeding()).with(stores, coordinators)
+                        .during(running.control().seeding())
+                        .with(stores, coordinators)
                         .withVoters(coordinators, group.unhealthy(), group.alarms())
                 : follower(running);
         Optional<String> rollout = node.rollout().map(RolloutLoop.Report::text);

@@ -1,6 +1,5 @@
 package dev.ashlar.coordinator.http;
 
-import dev.ashlar.common.cluster.SeedState;
 import java.util.concurrent.CompletionStage;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
@@ -20,6 +19,7 @@ import dev.ashlar.common.cluster.HeartbeatRequest;
 import dev.ashlar.common.cluster.HeartbeatResponse;
 import dev.ashlar.common.cluster.RegisterRequest;
 import dev.ashlar.common.cluster.RegisterResponse;
+import dev.ashlar.common.cluster.SeedState;
 import dev.ashlar.common.cluster.StopRequest;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;

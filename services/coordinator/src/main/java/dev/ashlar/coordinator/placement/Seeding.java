@@ -1,18 +1,19 @@
 package dev.ashlar.coordinator.placement;
 
-import dev.ashlar.coordinator.state.ClusterCommand;
-import dev.ashlar.coordinator.state.ClusterState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import dev.ashlar.common.cluster.OrderType;
-import dev.ashlar.coordinator.state.Presence;
-import dev.ashlar.common.cluster.SeedState;
-import dev.ashlar.coordinator.state.ShardRecord;
-import dev.ashlar.common.StoreId;
 import java.util.stream.Stream;
+
+import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.Order;
+import dev.ashlar.common.cluster.OrderType;
+import dev.ashlar.common.cluster.SeedState;
+import dev.ashlar.coordinator.state.ClusterCommand;
+import dev.ashlar.coordinator.state.ClusterState;
+import dev.ashlar.coordinator.state.Presence;
+import dev.ashlar.coordinator.state.ShardRecord;
 
 /**
  * Decisions for a new cluster that starts from a checkpoint (ADR 011). The coordinators' log has only ordinary commands.
@@ -36,7 +37,9 @@ public record Seeding(boolean awaitsRestore, Map<StoreId, SeedState> reports) {
             return waits() || reports.containsValue(SeedState.RECEIVING) ? Optional.empty() : Optional.of(ordinary);
         }
         return Optional.of(new ClusterCommand.PlaceShards(
-                ordinary.placements().stream().map(each -> new ClusterCommand.Placement(each.shard(), List.of(seeded.get()))).toList(),
+                ordinary.placements().stream()
+                        .map(each -> new ClusterCommand.Placement(each.shard(), List.of(seeded.get())))
+                        .toList(),
                 ordinary.atMs()));
     }
 
@@ -77,10 +80,15 @@ public record Seeding(boolean awaitsRestore, Map<StoreId, SeedState> reports) {
 
     /** Whether a shard has lost a voter that its quorum needs, before it ever had all its voters. */
     private static boolean isLost(ClusterState state) {
-        return state.shards().values().stream()
-                .filter(shard -> lacksVoters(state, shard) && shard.replicas().size() == shard.nextReplica() - 1)
-                .filter(shard -> shard.voters().size() <= 2)
-                .flatMap(shard -> shard.voters().stream())
-                .anyMatch(voter -> state.store(voter.store()).filter(store -> store.presence() != Presence.LOST).isEmpty());
+        // A cluster that was placed on one store has been serving from it.
+        return state.settings().replicasPerShard() > 1
+                && state.shards().values().stream()
+                        .filter(shard ->
+                                lacksVoters(state, shard) && shard.replicas().size() == shard.nextReplica() - 1)
+                        .filter(shard -> shard.voters().size() <= 2)
+                        .flatMap(shard -> shard.voters().stream())
+                        .anyMatch(voter -> state.store(voter.store())
+                                .filter(store -> store.presence() != Presence.LOST)
+                                .isEmpty());
     }
 }

@@ -52,7 +52,7 @@ public final class RolloutLoop {
     private final Vertx vertx;
     private final ObjectMapper json;
     private final Sampler sampler;
-private final boolean awaitsRestore;
+    private final boolean awaitsRestore;
     private final Thread thread = Thread.ofPlatform().daemon().name("rollout").unstarted(this::run);
     private volatile Optional<Report> report = Optional.empty();
     private Optional<Running> running = Optional.empty();
@@ -61,9 +61,10 @@ private final boolean awaitsRestore;
     private long writtenMs;
     private long transferredMs;
 
-    private RolloutLoop(Vertx vertx, Access access, ObjectMapper json, Control control, String clusterId, boolean awaitsRestore) {
-this.awaitsRestore = awaitsRestore;
-this.control = control;
+    private RolloutLoop(
+            Vertx vertx, Access access, ObjectMapper json, Control control, String clusterId, boolean awaitsRestore) {
+        this.awaitsRestore = awaitsRestore;
+        this.control = control;
         this.vertx = vertx;
         this.json = json;
         this.sampler = new Sampler(new Probes(vertx, access, json, clusterId));
@@ -72,9 +73,10 @@ this.control = control;
     }
 
     /** @param awaitsRestore whether a new cluster waits for a restore without the annotation too */
-public static RolloutLoop start(Vertx vertx, Access access, ObjectMapper json, Control control, String clusterId, boolean awaitsRestore) {
+    public static RolloutLoop start(
+            Vertx vertx, Access access, ObjectMapper json, Control control, String clusterId, boolean awaitsRestore) {
         RolloutLoop loop = new RolloutLoop(vertx, access, json, control, clusterId, awaitsRestore);
-loop.awaitFirstRead();
+        loop.awaitFirstRead();
         loop.thread.start();
         return loop;
     }
@@ -136,8 +138,9 @@ loop.awaitFirstRead();
                 return true;
             }
             if (found.isPresent()) {
-                control.awaitRestore(awaitsRestore || "true".equals(Resources.annotations(found.get()).get(AWAIT_RESTORE)));
-JsonNode set = growDisks(kubernetes, disks, found.get());
+                control.awaitRestore(awaitsRestore
+                        || "true".equals(Resources.annotations(found.get()).get(AWAIT_RESTORE)));
+                JsonNode set = growDisks(kubernetes, disks, found.get());
                 if (StatefulSets.isAutomatic(set)) {
                     set = kubernetes.disown(set);
                     return !StatefulSets.isObserved(set)

@@ -1,6 +1,5 @@
 package dev.ashlar.coordinator.view;
 
-import dev.ashlar.common.cluster.SeedState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +11,7 @@ import java.util.stream.Collectors;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.Phase;
+import dev.ashlar.common.cluster.SeedState;
 import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.StoreState;
 import dev.ashlar.coordinator.membership.LeaderSeen;
@@ -84,11 +84,16 @@ public record Health(String word, List<String> problems) {
     /** This health with the state of a seeding, if that keeps the cluster from serving. */
     public Health during(SeedState seeding) {
         return switch (seeding) {
-            case WAITING -> new Health(word, List.of("waiting for a restore: run `ashlar restore`, or see the log of the Job restore."
-                    + " To start empty, remove the component restore or ASHLAR_AWAIT_RESTORE"));
-            case RECEIVING, STAGED -> new Health(word, List.of("waiting for a restore: a store is being seeded from a checkpoint"));
-            case LOST -> plus(List.of("a disk was lost before the restored data had all its replicas: the cluster needs empty"
-                    + " disks, and then the same restore"));
+            case WAITING ->
+                new Health(
+                        word,
+                        List.of("waiting for a restore: run `ashlar restore`, or see the log of the Job restore."
+                                + " To start empty, remove the component restore or ASHLAR_AWAIT_RESTORE"));
+            case RECEIVING, STAGED ->
+                new Health(word, List.of("waiting for a restore: a store is being seeded from a checkpoint"));
+            case LOST ->
+                plus(List.of("a disk was lost before the restored data had all its replicas: the cluster needs empty"
+                        + " disks, and then the same restore"));
             default -> this;
         };
     }

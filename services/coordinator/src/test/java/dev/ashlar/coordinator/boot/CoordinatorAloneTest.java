@@ -463,12 +463,12 @@ class CoordinatorAloneTest {
             long minFreeBytes)
             implements CoordinatorConfig {
         @Override
-public boolean awaitRestore() {
-return false;
-}
+        public boolean awaitRestore() {
+            return false;
+        }
 
-@Override
-public boolean automaticRollout() {
+        @Override
+        public boolean automaticRollout() {
             return false;
         }
 

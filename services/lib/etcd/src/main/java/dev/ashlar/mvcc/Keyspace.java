@@ -137,6 +137,11 @@ public class Keyspace {
         return counters.getRestoring() && counters.hasCopy();
     }
 
+    /** The ID of the backup that was restored here, or is being restored; empty for none. */
+    public String backup() {
+        return counters.getBackup();
+    }
+
     /** Counts up to {@code max} keys after a key, also while a restore has closed the keyspace. */
     public KeyCount countAfter(ByteString last, int max) throws IOException {
         KeyCount.Builder count = KeyCount.newBuilder();

@@ -1,13 +1,14 @@
 package dev.ashlar.mvcc;
 
-import java.util.ArrayList;
-import dev.ashlar.common.backup.BackupReader;
-import com.google.protobuf.ByteString;
 import java.io.IOException;
-import dev.ashlar.etcd.proto.KeyVersion;
-import dev.ashlar.etcd.proto.KeyspaceCounters;
+import java.util.ArrayList;
 import java.util.List;
 
+import com.google.protobuf.ByteString;
+
+import dev.ashlar.common.backup.BackupReader;
+import dev.ashlar.etcd.proto.KeyVersion;
+import dev.ashlar.etcd.proto.KeyspaceCounters;
 
 /**
  * Turns a keyspace of a checkpoint into one whose restore lacks only its last row. The {@link KeyspaceRestorer} then opens
@@ -37,7 +38,12 @@ public final class KeyspaceReset {
         List<byte[]> found = new ArrayList<>();
         table.scan(row, RowKeys.after(row), (_, version) -> found.add(version));
         for (byte[] version : found) {
-            table.put(row, KeyVersion.parseFrom(version).toBuilder().setExpiresAtMs(expiresAtMs).build().toByteArray());
+            table.put(
+                    row,
+                    KeyVersion.parseFrom(version).toBuilder()
+                            .setExpiresAtMs(expiresAtMs)
+                            .build()
+                            .toByteArray());
         }
     }
 

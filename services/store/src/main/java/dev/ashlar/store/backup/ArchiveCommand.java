@@ -1,6 +1,5 @@
 package dev.ashlar.store.backup;
 
-import dev.ashlar.backup.file.Backup;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.DirectoryStream;
@@ -16,7 +15,7 @@ import dev.ashlar.backup.archive.ArchiveException;
 import dev.ashlar.backup.archive.Listing;
 import dev.ashlar.backup.archive.RecoveryTarget;
 import dev.ashlar.backup.archive.Times;
-import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.Backup;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.job.JobCommand;
 import dev.ashlar.backup.job.RecoverArguments;
@@ -30,11 +29,11 @@ final class ArchiveCommand {
 
     private final RecoverArguments arguments;
     private final BackupOutput.Form form;
-private final PrintStream out;
+    private final PrintStream out;
     private final PrintStream err;
 
     ArchiveCommand(RecoverArguments arguments, BackupOutput.Form form, PrintStream out, PrintStream err) {
-this.form = form;
+        this.form = form;
         this.arguments = arguments;
         this.out = out;
         this.err = err;

@@ -1,6 +1,5 @@
 package dev.ashlar.store.backup;
 
-import dev.ashlar.store.kv.KvStateMachine;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -27,6 +26,7 @@ import dev.ashlar.raft.Scope;
 import dev.ashlar.raft.SnapshotFiles;
 import dev.ashlar.raft.transport.SnapshotStream;
 import dev.ashlar.store.forward.LeaderWait;
+import dev.ashlar.store.kv.KvStateMachine;
 import dev.ashlar.store.kv.KvView;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
@@ -150,7 +150,11 @@ final class ArchiveReads {
             });
             if (isBackup) {
                 // Opening changes the directory, so the manifest comes last.
-                try (OfflineStates states = new OfflineStates(); KvStateMachine state = states.open(files.directory())) {
+                try (OfflineStates states = new OfflineStates();
+                        KvStateMachine state = states.open(files.directory())) {
+                    if (state.appliedIndex() != files.index()) {
+                        throw new IOException("the replica was removed while its checkpoint was sent");
+                    }
                     OfflineStates.manifest(state, replica.shard()).writeTo(out);
                 }
             }

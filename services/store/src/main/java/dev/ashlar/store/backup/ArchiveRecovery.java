@@ -24,7 +24,6 @@ import dev.ashlar.backup.archive.ObjectName;
 import dev.ashlar.backup.archive.RecoveryTarget;
 import dev.ashlar.backup.archive.Times;
 import dev.ashlar.common.backup.BackupHeader;
-import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.disk.FileTree;
 import dev.ashlar.raft.state.RocksResources;
@@ -55,7 +54,8 @@ final class ArchiveRecovery {
     ArchiveRecovery(
             Archive archive,
             RecoveryTarget target,
-            BackupOutput.Form form, Consumer<String> out,
+            BackupOutput.Form form,
+            Consumer<String> out,
             Duration progressEvery) {
         this.archive = archive;
         this.target = target;

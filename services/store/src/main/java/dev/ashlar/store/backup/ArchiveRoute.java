@@ -157,7 +157,10 @@ public class ArchiveRoute {
         if (!named.equals(map.state().clusterId())) {
             throw new ApiException(ErrorCode.CONFLICT, "this store is not a member of that cluster");
         }
-        start.requireFormat(FORMAT_MIN, (isBackup ? "a checkpoint" : "archiving") + " needs data format " + FORMAT_MIN + ": run `ashlar finalize`");
+        start.requireFormat(
+                FORMAT_MIN,
+                (isBackup ? "a checkpoint" : "archiving") + " needs data format " + FORMAT_MIN
+                        + ": run `ashlar finalize`");
     }
 
     private void report(RoutingContext routing, QueryString query) {

@@ -1,30 +1,29 @@
 package dev.ashlar.store.backup;
 
-import java.util.ArrayList;
-import dev.ashlar.common.backup.CheckpointFile;
-import java.io.FilterOutputStream;
-import dev.ashlar.store.kv.KvStateMachine;
-import java.util.function.LongConsumer;
-import dev.ashlar.common.backup.ShardManifest;
-import dev.ashlar.raft.SnapshotFiles;
 import java.io.BufferedOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import dev.ashlar.raft.transport.SnapshotStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
+import java.util.function.LongConsumer;
 
 import dev.ashlar.backup.file.Download;
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupWriter;
+import dev.ashlar.common.backup.CheckpointFile;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
+import dev.ashlar.common.backup.ShardManifest;
 import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
+import dev.ashlar.raft.SnapshotFiles;
+import dev.ashlar.raft.transport.SnapshotStream;
+import dev.ashlar.store.kv.KvStateMachine;
 import dev.ashlar.store.kv.KvView;
 
 /** The backup file that a recovery writes. It gets its name only when it is complete and on the disk. */
@@ -41,7 +40,7 @@ final class BackupOutput {
     private final OutputStream file;
     private final BackupHeader header;
     private final Form form;
-private final List<ShardSummary> summaries = new ArrayList<>();
+    private final List<ShardSummary> summaries = new ArrayList<>();
     private final Consumer<String> warnings;
     /** Null before the first shard, and for a checkpoint. */
     private BackupWriter writer;
@@ -125,8 +124,7 @@ private final List<ShardSummary> summaries = new ArrayList<>();
     }
 
     static List<ShardSummary> write(
-            Path output, BackupHeader header, Form form, Consumer<String> warnings, Shards shards)
-            throws IOException {
+            Path output, BackupHeader header, Form form, Consumer<String> warnings, Shards shards) throws IOException {
         Path part = Download.part(output);
         part.toFile().deleteOnExit(); // for Ctrl-C
         try {

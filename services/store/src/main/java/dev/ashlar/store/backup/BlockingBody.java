@@ -70,7 +70,6 @@ class BlockingBody extends InputStream {
         return count;
     }
 
-
     private boolean more() throws IOException {
         if (ended) {
             return false;

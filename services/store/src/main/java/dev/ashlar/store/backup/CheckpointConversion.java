@@ -1,17 +1,18 @@
 package dev.ashlar.store.backup;
 
-import dev.ashlar.common.backup.BackupHeader;
-import dev.ashlar.common.backup.CheckpointFile;
-import java.util.function.Consumer;
-import dev.ashlar.common.backup.ExcludedKeyspaces;
-import dev.ashlar.common.disk.FileTree;
-import java.nio.file.Files;
 import java.io.IOException;
 import java.io.InputStream;
-import dev.ashlar.store.kv.KvStateMachine;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import dev.ashlar.raft.transport.SnapshotStream;
+import java.util.function.Consumer;
+
 import dev.ashlar.backup.file.Progress;
+import dev.ashlar.common.backup.BackupHeader;
+import dev.ashlar.common.backup.CheckpointFile;
+import dev.ashlar.common.backup.ExcludedKeyspaces;
+import dev.ashlar.common.disk.FileTree;
+import dev.ashlar.raft.transport.SnapshotStream;
+import dev.ashlar.store.kv.KvStateMachine;
 
 /** Converts a checkpoint into a logical backup with the same header. It needs disk space for one shard beside the result. */
 public final class CheckpointConversion {
@@ -22,20 +23,30 @@ public final class CheckpointConversion {
         run(checkpoint, output, ExcludedKeyspaces.NONE, Progress.inLog(System.out, "convert"), System.out::println);
     }
 
-    static void run(Path checkpoint, Path output, ExcludedKeyspaces excluded, Progress progress, Consumer<String> warnings) throws IOException {
+    static void run(
+            Path checkpoint, Path output, ExcludedKeyspaces excluded, Progress progress, Consumer<String> warnings)
+            throws IOException {
         BackupOutput.checkAbsent(output);
         // Each byte is unpacked, and about as many are written.
         progress.expect("converting", 2 * Files.size(checkpoint));
         try (InputStream in = progress.counting(Files.newInputStream(checkpoint));
-                ScratchDirectory scratch = new ScratchDirectory(output.toAbsolutePath().getParent());
+                ScratchDirectory scratch =
+                        new ScratchDirectory(output.toAbsolutePath().getParent());
                 OfflineStates states = new OfflineStates()) {
             BackupHeader header = CheckpointFile.readHeader(in);
-            var unused = BackupOutput.write(output, header, new BackupOutput.Form(excluded, false), warnings,
+            var unused = BackupOutput.write(
+                    output,
+                    header,
+                    new BackupOutput.Form(excluded, false),
+                    warnings,
                     backup -> CheckpointFile.readShards(in, header, (shard, files) -> {
                         Path directory = Files.createDirectories(scratch.resolve("shard-" + shard));
                         SnapshotStream.read(files, directory);
                         try (KvStateMachine state = states.open(directory)) {
-                            progress.add(backup.shard(state, shard, bytes -> progress.add(0, bytes)).items(), 0);
+                            progress.add(
+                                    backup.shard(state, shard, bytes -> progress.add(0, bytes))
+                                            .items(),
+                                    0);
                         }
                         FileTree.delete(directory);
                     }));

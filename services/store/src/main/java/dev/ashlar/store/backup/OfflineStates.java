@@ -1,21 +1,23 @@
 package dev.ashlar.store.backup;
 
-import dev.ashlar.store.legacy.Formats1To3;
 import java.io.IOException;
-import dev.ashlar.store.kv.row.KeyTableStatus;
-import dev.ashlar.etcd.proto.KeyspaceEntry;
-import dev.ashlar.store.kv.KvStateMachine;
-import dev.ashlar.store.kv.KvView;
-import dev.ashlar.common.Limits;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import dev.ashlar.store.replica.Replicas;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+import org.rocksdb.RocksDB;
+
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.backup.ShardManifest;
+import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.raft.state.RocksResources;
 import dev.ashlar.store.keyspace.RowCache;
-import dev.ashlar.common.backup.ShardManifest;
-import java.util.SortedMap;
-import java.nio.charset.StandardCharsets;
-import java.util.TreeMap;
-import org.rocksdb.RocksDB;
+import dev.ashlar.store.kv.KvStateMachine;
+import dev.ashlar.store.kv.KvView;
+import dev.ashlar.store.kv.row.KeyTableStatus;
+import dev.ashlar.store.legacy.Formats1To3;
+import dev.ashlar.store.replica.Replicas;
 
 /** Opens the files of checkpoints as states, outside any Raft group and with a small memory budget of their own. */
 final class OfflineStates implements AutoCloseable {
@@ -37,14 +39,21 @@ final class OfflineStates implements AutoCloseable {
             for (KeyspaceEntry entry : view.keyspaces().getKeyspacesList()) {
                 int number = entry.getNumber();
                 if (shard == Replicas.KEYSPACES && !ShardExport.isLeftOut(view, entry)) {
-                    keyspaces.put(entry.getName(), view.isHttpOnly(number) ? 0 : view.isKeyTable(number) ? keys : view.countKeys(number));
+                    keyspaces.put(
+                            entry.getName(),
+                            view.isHttpOnly(number) ? 0 : view.isKeyTable(number) ? keys : view.countKeys(number));
                 }
             }
             String mark = view.get(ShardManifest.RESTORE_MARK)
-                    .map(item -> new String(item.value(), 0, Math.min(item.value().length, Limits.KEY_BYTES_MAX), StandardCharsets.UTF_8))
+                    .map(item -> new String(
+                            item.value(),
+                            0,
+                            Math.min(item.value().length, Limits.KEY_BYTES_MAX),
+                            StandardCharsets.UTF_8))
                     .orElse("");
             int format = state.reader().keyTable().isComplete() ? KeyTableStatus.FORMAT : KeyTableStatus.FORMAT - 1;
-            return new ShardManifest(shard, format, String.valueOf(RocksDB.rocksdbVersion()), view.revision(), keys, keyspaces, mark);
+            return new ShardManifest(
+                    shard, format, String.valueOf(RocksDB.rocksdbVersion()), view.revision(), keys, keyspaces, mark);
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.ashlar.store.backup;
 
-import dev.ashlar.backup.file.Progress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -16,6 +15,7 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 
 import dev.ashlar.backup.archive.ArchiveException;
+import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.job.RecoverArguments;
 import dev.ashlar.backup.s3.Bucket;
 import dev.ashlar.common.backup.BackupReader;
@@ -63,12 +63,20 @@ public final class RecoverCommand {
             return USAGE;
         }
         try {
-            List<Path> paths = arguments.isOfArchive() ? List.of() : arguments.sources().stream().map(Path::of).toList();
-            BackupOutput.Form form = new BackupOutput.Form(arguments.excluded(), arguments.endsInCheckpoint(environment));
+            List<Path> paths = arguments.isOfArchive()
+                    ? List.of()
+                    : arguments.sources().stream().map(Path::of).toList();
+            BackupOutput.Form form =
+                    new BackupOutput.Form(arguments.excluded(), arguments.endsInCheckpoint(environment));
             if (arguments.isOfArchive()) {
                 new ArchiveCommand(arguments, form, out, err).run(environment);
             } else if (paths.size() == 1 && Files.isRegularFile(paths.getFirst()) && !form.isCheckpoint()) {
-                CheckpointConversion.run(paths.getFirst(), arguments.output().orElseThrow(), form.excluded(), Progress.onTerminal(err, "convert"), err::println);
+                CheckpointConversion.run(
+                        paths.getFirst(),
+                        arguments.output().orElseThrow(),
+                        form.excluded(),
+                        Progress.onTerminal(err, "convert"),
+                        err::println);
             } else {
                 fromDisks(paths, arguments.output().orElseThrow(), form, err);
             }

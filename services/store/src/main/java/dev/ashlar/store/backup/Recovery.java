@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import dev.ashlar.common.backup.BackupHeader;
-import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.raft.Member;
@@ -22,7 +21,6 @@ import dev.ashlar.raft.engine.OfflineReplay;
 import dev.ashlar.raft.state.RocksResources;
 import dev.ashlar.store.keyspace.RowCache;
 import dev.ashlar.store.kv.KvStateMachine;
-import dev.ashlar.store.kv.KvView;
 import dev.ashlar.store.legacy.Formats1To3;
 import dev.ashlar.store.membership.MapState;
 
@@ -172,13 +170,13 @@ public final class Recovery {
                         "shard " + shard + ": the state of " + best.replica().nodeId() + " ends at index "
                                 + machine.appliedIndex() + ", but its log says that it went to " + furthest.index());
             }
-ShardSummary summary = backup.shard(machine, shard, _ -> {});
-progress.accept("shard " + shard + ": " + summary.items() + " keys at revision " + summary.revision()
-                        + ", from " + best.replica().nodeId()
-                        + (best.disk().replay().isLearner(shard) ? " (a learner: it may be far behind)" : "")
-                        + ", log end "
-                        + best.tail().index() + " of term "
-                        + best.tail().term() + ", " + replayed + " entries replayed");
+            ShardSummary summary = backup.shard(machine, shard, _ -> {});
+            progress.accept("shard " + shard + ": " + summary.items() + " keys at revision " + summary.revision()
+                    + ", from " + best.replica().nodeId()
+                    + (best.disk().replay().isLearner(shard) ? " (a learner: it may be far behind)" : "")
+                    + ", log end "
+                    + best.tail().index() + " of term "
+                    + best.tail().term() + ", " + replayed + " entries replayed");
         } finally {
             machine.close();
         }

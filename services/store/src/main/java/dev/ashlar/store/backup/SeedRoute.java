@@ -1,39 +1,41 @@
 package dev.ashlar.store.backup;
 
-import dev.ashlar.access.audit.Actor;
-import dev.ashlar.common.error.ApiException;
-import dev.ashlar.store.audit.AuditLog;
-import dev.ashlar.common.backup.BackupException;
-import dev.ashlar.common.backup.BackupHeader;
-import dev.ashlar.store.api.Bodies;
-import dev.ashlar.common.backup.CheckpointFile;
-import dev.ashlar.store.membership.ClusterMap;
-import dev.ashlar.common.error.ErrorCode;
-import dev.ashlar.access.call.HttpCall;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Optional;
+import java.util.Set;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
-import java.io.IOException;
-import jakarta.inject.Inject;
-import java.io.InputStream;
-import dev.ashlar.store.api.JsonText;
-import dev.ashlar.access.audit.LogLine;
-import dev.ashlar.store.membership.Membership;
-import jakarta.enterprise.event.Observes;
-import java.util.Optional;
-import java.io.OutputStream;
-import dev.ashlar.common.query.QueryString;
-import dev.ashlar.store.replica.Replicas;
-import dev.ashlar.store.api.RouteSupport;
 import io.vertx.ext.web.Router;
-import dev.ashlar.store.replica.Seed;
-import dev.ashlar.common.cluster.SeedState;
-import java.util.Set;
-import jakarta.inject.Singleton;
-import dev.ashlar.store.config.StoreConfig;
-import io.vertx.core.Vertx;
-import io.vertx.core.Context;
 import org.jboss.logging.Logger;
+
+import dev.ashlar.access.audit.Actor;
+import dev.ashlar.access.audit.LogLine;
+import dev.ashlar.access.call.HttpCall;
+import dev.ashlar.common.backup.BackupException;
+import dev.ashlar.common.backup.BackupHeader;
+import dev.ashlar.common.backup.CheckpointFile;
+import dev.ashlar.common.cluster.SeedState;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.query.QueryString;
+import dev.ashlar.store.api.Bodies;
 import dev.ashlar.store.api.Connections;
+import dev.ashlar.store.api.JsonText;
+import dev.ashlar.store.api.RouteSupport;
+import dev.ashlar.store.audit.AuditLog;
+import dev.ashlar.store.config.StoreConfig;
+import dev.ashlar.store.membership.ClusterMap;
+import dev.ashlar.store.membership.Membership;
+import dev.ashlar.store.replica.Replicas;
+import dev.ashlar.store.replica.Seed;
 
 /**
  * {@code /v1/seed}: the start of a new cluster from a checkpoint (ADR 011). {@code GET} reports the progress, {@code PUT} has
@@ -56,7 +58,15 @@ public class SeedRoute {
     private final long freeBytesMin;
 
     @Inject
-    SeedRoute(Vertx vertx, ClusterMap map, Replicas replicas, Membership membership, RouteSupport calls, Bodies bodies, AuditLog audit, StoreConfig config) {
+    SeedRoute(
+            Vertx vertx,
+            ClusterMap map,
+            Replicas replicas,
+            Membership membership,
+            RouteSupport calls,
+            Bodies bodies,
+            AuditLog audit,
+            StoreConfig config) {
         this.vertx = vertx;
         this.map = map;
         this.replicas = replicas;
@@ -84,7 +94,9 @@ public class SeedRoute {
     /** The state of the cluster, which may not have heard of this store's seed yet. */
     private SeedState state() {
         SeedState own = replicas.seedState();
-        return map.state().map().isEmpty() && (own == SeedState.RECEIVING || own == SeedState.STAGED) ? own : map.seeding();
+        return map.state().map().isEmpty() && (own == SeedState.RECEIVING || own == SeedState.STAGED)
+                ? own
+                : map.seeding();
     }
 
     private void respond(HttpServerRequest request) {
@@ -99,7 +111,8 @@ public class SeedRoute {
         if (state != SeedState.WAITING) {
             throw new ApiException(
                     map.state().map().isEmpty() ? ErrorCode.NO_LEADER : ErrorCode.CONFLICT,
-                    "the cluster is not waiting for a seed (" + state.word() + "). Nothing was changed; repeat `ashlar restore`");
+                    "the cluster is not waiting for a seed (" + state.word()
+                            + "). Nothing was changed; repeat `ashlar restore`");
         }
         return replicas.seed().orElseThrow();
     }
@@ -137,7 +150,10 @@ public class SeedRoute {
             membership.reportSeed();
             BackupHeader header = new SeedStaging(seed, map.shards(), freeBytesMin).stage(body, mark);
             seed.commit();
-            audit.event("restore_started", actor, "seed the cluster from checkpoint " + LogLine.escape(CheckpointFile.restoreId(header)));
+            audit.event(
+                    "restore_started",
+                    actor,
+                    "seed the cluster from checkpoint " + LogLine.escape(CheckpointFile.restoreId(header)));
         } finally {
             if (seed.state() == SeedState.RECEIVING) {
                 seed.abort();
@@ -171,6 +187,7 @@ public class SeedRoute {
                 ? refused
                 : new ApiException(
                         failed instanceof BackupException ? ErrorCode.INVALID_ARGUMENT : ErrorCode.INTERNAL,
-                        "the checkpoint was not accepted: " + failed.getMessage() + ". Nothing was kept, and the cluster still waits for a restore");
+                        "the checkpoint was not accepted: " + failed.getMessage()
+                                + ". Nothing was kept, and the cluster still waits for a restore");
     }
 }

@@ -1,6 +1,5 @@
 package dev.ashlar.store.backup;
 
-import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;

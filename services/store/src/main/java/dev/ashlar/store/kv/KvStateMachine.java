@@ -1,6 +1,5 @@
 package dev.ashlar.store.kv;
 
-import dev.ashlar.mvcc.Table;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,6 +14,7 @@ import dev.ashlar.mvcc.Applied;
 import dev.ashlar.mvcc.DeletionSize;
 import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.mvcc.Retention;
+import dev.ashlar.mvcc.Table;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.CommandCosts;
 import dev.ashlar.raft.LogEntry;

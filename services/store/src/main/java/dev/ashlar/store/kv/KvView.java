@@ -1,6 +1,5 @@
 package dev.ashlar.store.kv;
 
-import dev.ashlar.etcd.proto.KeyCount;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.function.LongConsumer;
 import com.google.protobuf.ByteString;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.etcd.proto.KeyCount;
 import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyspaceList;

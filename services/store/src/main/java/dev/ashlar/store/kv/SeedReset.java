@@ -1,33 +1,35 @@
 package dev.ashlar.store.kv;
 
-import dev.ashlar.mvcc.RowKeys;
-import java.util.ArrayList;
-import dev.ashlar.common.backup.BackupException;
-import com.google.protobuf.ByteString;
-import dev.ashlar.etcd.proto.Cleaning;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import com.google.protobuf.ByteString;
+
+import dev.ashlar.common.backup.BackupException;
+import dev.ashlar.common.backup.ShardManifest;
+import dev.ashlar.etcd.proto.Cleaning;
 import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceDeletion;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
+import dev.ashlar.mvcc.Keyspace;
 import dev.ashlar.mvcc.KeyspaceReset;
-import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.mvcc.RowKeys;
+import dev.ashlar.mvcc.Table;
+import dev.ashlar.raft.LogEntry;
+import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvCommandCodec;
 import dev.ashlar.store.kv.command.KvEnvelope;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.row.Keys;
 import dev.ashlar.store.kv.row.Rows;
 import dev.ashlar.store.kv.row.ShardCounters;
-import dev.ashlar.common.backup.ShardManifest;
-import java.nio.charset.StandardCharsets;
-import dev.ashlar.store.kv.row.Keys;
-import dev.ashlar.mvcc.Keyspace;
-import dev.ashlar.mvcc.Table;
-import dev.ashlar.raft.LogEntry;
 
 /**
  * Turns a shard of a checkpoint into the first state of a new cluster, as a logical restore would leave it just before it
@@ -46,7 +48,10 @@ public final class SeedReset {
     public SeedReset(KvStateMachine state, boolean hasKeyspaces) throws IOException {
         this.state = state;
         this.hasKeyspaces = hasKeyspaces;
-        this.keyTable = state.reader().keyTable().row().filter(row -> !row.getMigrating())
+        this.keyTable = state.reader()
+                .keyTable()
+                .row()
+                .filter(row -> !row.getMigrating())
                 .orElseThrow(() -> new BackupException("a checkpoint before data format 4 must be converted"));
     }
 
@@ -57,7 +62,7 @@ public final class SeedReset {
      * @param mark the value for the restore Job's key, if this shard has that key
      */
     public void run(String restoreId, long nowMs, long revision, Optional<String> mark) throws IOException {
-        
+
         List<Integer> numbers = new ArrayList<>(hasKeyspaces ? settleKeyspaces() : List.of());
         if (keyTable.getKeyspace() == Keyspaces.UNLISTED) {
             numbers.add(Keyspaces.UNLISTED);
@@ -83,12 +88,17 @@ public final class SeedReset {
         if (mark.isPresent()) {
             // A full keyspace refuses the put, and must not keep the mark of the saved cluster.
             apply(new KvCommand.Delete(ShardManifest.RESTORE_MARK, Precondition.NONE));
-            apply(new KvCommand.Put(ShardManifest.RESTORE_MARK, mark.get().getBytes(StandardCharsets.UTF_8), "text/plain", Precondition.NONE, 0));
+            apply(new KvCommand.Put(
+                    ShardManifest.RESTORE_MARK,
+                    mark.get().getBytes(StandardCharsets.UTF_8),
+                    "text/plain",
+                    Precondition.NONE,
+                    0));
         }
         apply(new KvCommand.Closing(true));
         state.advance(state.appliedIndex() + SKIPPED_ENTRIES);
         state.edit(rows -> {
-for (int number : numbers) {
+            for (int number : numbers) {
                 new KeyspaceReset(rows, number).close(number == Keyspaces.UNLISTED ? "" : restoreId);
             }
             return null;
@@ -100,10 +110,12 @@ for (int number : numbers) {
     /** Finishes the revocations of leases, drops unfinished migrations, and returns the keyspaces that remain. */
     private List<Integer> settleKeyspaces() throws IOException {
         List<Integer> numbers = new ArrayList<>();
-        for (KeyspaceEntry entry : List.copyOf(state.reader().keyspaces().byName().values())) {
+        for (KeyspaceEntry entry :
+                List.copyOf(state.reader().keyspaces().byName().values())) {
             int number = entry.getNumber();
             if (state.reader().readKeyspace(number, Keyspace::isBeingCopied)) {
-                apply(KeyspaceCommand.newBuilder().setDeletion(KeyspaceDeletion.newBuilder().setName(entry.getName())));
+                apply(KeyspaceCommand.newBuilder()
+                        .setDeletion(KeyspaceDeletion.newBuilder().setName(entry.getName())));
                 continue;
             }
             while (state.reader().readKeyspace(number, Keyspace::isRevoking)) {
@@ -158,7 +170,9 @@ for (int number : numbers) {
                     rows.delete(row.getKey());
                     replacement.write(rows, row.getKey(), row.getValue());
                 }
-                return found.isEmpty() ? Optional.empty() : Optional.of(found.getLast().getKey());
+                return found.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(found.getLast().getKey());
             });
         }
     }

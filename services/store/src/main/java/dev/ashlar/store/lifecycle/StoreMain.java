@@ -1,6 +1,5 @@
 package dev.ashlar.store.lifecycle;
 
-import dev.ashlar.store.backup.CheckpointConversion;
 import jakarta.inject.Inject;
 
 import io.quarkus.runtime.ImageMode;
@@ -16,6 +15,7 @@ import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.common.dns.NameCache;
 import dev.ashlar.node.job.RetiredJobs;
 import dev.ashlar.node.stop.BeforeShutdown;
+import dev.ashlar.store.backup.CheckpointConversion;
 import dev.ashlar.store.backup.RecoverCommand;
 
 /**

@@ -1,6 +1,5 @@
 package dev.ashlar.store.membership;
 
-import dev.ashlar.common.cluster.SeedState;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +14,7 @@ import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.HeartbeatResponse;
 import dev.ashlar.common.cluster.RegisterResponse;
 import dev.ashlar.common.cluster.ReplicaInfo;
+import dev.ashlar.common.cluster.SeedState;
 import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.error.ApiException;
@@ -45,7 +45,7 @@ public class ClusterMap {
     private volatile Optional<List<String>> problems = Optional.empty();
     private volatile Optional<List<String>> warnings = Optional.empty();
     private volatile boolean confirmed;
-    private volatile SeedState seeding = SeedState.FORMING;
+    private volatile SeedState seeding = SeedState.UNKNOWN;
     private volatile int finalizedFormat;
     private volatile Runnable onUpdate = () -> {};
     private MapFile file;
@@ -80,9 +80,10 @@ public class ClusterMap {
         return warnings;
     }
 
-    /** The progress of the cluster's seeding, by the last heartbeat response. */
+    /** The progress of the cluster's seeding, by the last heartbeat response; unknown for a map from the disk. */
     public SeedState seeding() {
-        return seeding;
+        SeedState reported = seeding;
+        return reported == SeedState.UNKNOWN && view.state().map().isEmpty() ? SeedState.FORMING : reported;
     }
 
     /** Whether a coordinator has responded to a heartbeat of this process. Until then the map is that of the disk. */
@@ -176,8 +177,7 @@ public class ClusterMap {
                 addressesOf(coordinators, old.coordinators()));
         finalizedFormat = response.format(); // before the map, which may make the store ready
         view = view(state);
-        SeedState reported = SeedState.of(response.seed());
-        seeding = reported != SeedState.UNKNOWN ? reported : state.map().isEmpty() ? SeedState.FORMING : SeedState.FORMED;
+        seeding = SeedState.of(response.seed());
         confirmed = true;
         onUpdate.run();
     }

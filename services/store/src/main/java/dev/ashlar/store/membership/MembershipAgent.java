@@ -1,9 +1,5 @@
 package dev.ashlar.store.membership;
 
-import dev.ashlar.common.cluster.ReplicaInfo;
-import dev.ashlar.store.replica.Seed;
-import dev.ashlar.common.cluster.SeedState;
-import dev.ashlar.common.cluster.ShardInfo;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -22,10 +18,14 @@ import dev.ashlar.common.cluster.OrderResult;
 import dev.ashlar.common.cluster.Readiness;
 import dev.ashlar.common.cluster.RegisterRequest;
 import dev.ashlar.common.cluster.RegisterResponse;
+import dev.ashlar.common.cluster.ReplicaInfo;
+import dev.ashlar.common.cluster.SeedState;
+import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreEvent;
 import dev.ashlar.store.replica.OutdatedReplicas;
 import dev.ashlar.store.replica.ReplicaReports;
 import dev.ashlar.store.replica.Replicas;
+import dev.ashlar.store.replica.Seed;
 
 /**
  * Agent that keeps the store registered, reports to the coordinators, and receives the shard map and orders.
@@ -370,8 +370,13 @@ final class MembershipAgent implements AutoCloseable {
         Optional<Seed> seed = replicas.seed().filter(_ -> !shards.isEmpty());
         try {
             if (seed.isPresent()) {
-                seed.get().shardsPlaced(shards.size(), shard -> replicas.of(shard) == null
-                        && shards.get(shard).replicas().stream().map(ReplicaInfo::store).allMatch(replicas.nodeId()::equals));
+                seed.get()
+                        .shardsPlaced(
+                                shards.size(),
+                                shard -> replicas.of(shard) == null
+                                        && shards.get(shard).replicas().stream()
+                                                .map(ReplicaInfo::store)
+                                                .allMatch(replicas.nodeId()::equals));
             }
         } catch (IOException failed) {
             LOG.warnf("cannot delete an unused seed, will retry: %s", failed.getMessage());
@@ -407,7 +412,8 @@ final class MembershipAgent implements AutoCloseable {
                 stats.rollout().orElse(null),
                 stats.archive().orElse(null),
                 peers.senders().warnings(),
-                stats.node(), replicas.seedState().word());
+                stats.node(),
+                replicas.seedState().word());
         HeartbeatResponse response = coordinators.post(HEARTBEAT, request, HeartbeatResponse.class);
         if (response.fenced()) {
             registration = new Registration(true, false, true, incarnation, coordinators.last(), "");
@@ -433,7 +439,7 @@ final class MembershipAgent implements AutoCloseable {
         saving.run(() -> {
             map.save();
             owner.format(response.format());
-settleSeed();
+            settleSeed();
         });
         return stats.readiness() == Readiness.STARTING;
     }

@@ -130,18 +130,25 @@ final class OrderRunner implements AutoCloseable {
 
     private void perform(Order order) throws Exception {
         Member target = member(order.target());
-        switch (OrderType.of(order.type())) {
+        switch (isForSeed(order) ? OrderType.SEED_REPLICA : OrderType.of(order.type())) {
             case CREATE_REPLICA ->
                 replicas.create(
                         order.shard(), target, members(order, ReplicaKind.VOTER), members(order, ReplicaKind.LEARNER));
             case SEED_REPLICA -> replicas.createFromSeed(order.shard(), target);
-case DESTROY_REPLICA -> replicas.destroy(order.shard(), target.replicaId());
+            case DESTROY_REPLICA -> replicas.destroy(order.shard(), target.replicaId());
             case ADD_LEARNER -> await(replicaToChange(order).group().addLearner(target));
             case PROMOTE -> await(replicaToChange(order).group().promote(target));
             case REMOVE -> await(replicaToChange(order).group().remove(target));
             case TRANSFER_LEADER -> transfer(replica(order), target);
             case UNKNOWN -> throw new IllegalArgumentException("this version does not know the order " + order.type());
         }
+    }
+
+    /** A coordinator before 0.6.0 would order an empty replica in place of the seed. */
+    private boolean isForSeed(Order order) {
+        return OrderType.of(order.type()) == OrderType.CREATE_REPLICA
+                && order.members().equals(List.of(order.target()))
+                && replicas.seed().filter(seed -> seed.holds(order.shard())).isPresent();
     }
 
     static void transfer(Replica replica, Member target)

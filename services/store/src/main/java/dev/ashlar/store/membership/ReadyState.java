@@ -1,6 +1,5 @@
 package dev.ashlar.store.membership;
 
-import dev.ashlar.common.cluster.SeedState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +10,7 @@ import org.jboss.logging.Logger;
 
 import dev.ashlar.common.cluster.Readiness;
 import dev.ashlar.common.cluster.ReplicaInfo;
+import dev.ashlar.common.cluster.SeedState;
 import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreEvent;
 import dev.ashlar.store.replica.Replica;
@@ -109,7 +109,9 @@ public class ReadyState {
         }
         if (map.state().map().isEmpty()) {
             // A restore reaches the stores through their Service.
-            return map.seeding() == SeedState.WAITING || map.seeding() == SeedState.RECEIVING ? List.of() : List.of("the shards have not been placed yet");
+            return map.seeding() == SeedState.WAITING || map.seeding() == SeedState.RECEIVING
+                    ? List.of()
+                    : List.of("the shards have not been placed yet");
         }
         List<String> reasons = new ArrayList<>();
         placedShards().forEach(shard -> replica(shard, reasons));

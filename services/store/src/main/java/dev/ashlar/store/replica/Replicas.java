@@ -1,7 +1,5 @@
 package dev.ashlar.store.replica;
 
-import dev.ashlar.common.cluster.SeedState;
-import dev.ashlar.raft.StateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +24,7 @@ import org.jboss.logging.Logger;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.cluster.ReplicaCheck;
+import dev.ashlar.common.cluster.SeedState;
 import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.raft.HostOptions;
@@ -33,6 +32,7 @@ import dev.ashlar.raft.Member;
 import dev.ashlar.raft.Pulse;
 import dev.ashlar.raft.RaftHost;
 import dev.ashlar.raft.ReplicatedGroup;
+import dev.ashlar.raft.StateMachine;
 import dev.ashlar.raft.state.StateDamagedException;
 import dev.ashlar.raft.state.StateDiskFullException;
 import dev.ashlar.raft.state.StateIoException;
@@ -266,7 +266,7 @@ public class Replicas {
         storage = storageToUse;
         nodeId = options.nodeId();
         dataDirectory = options.dataDir();
-seed = Optional.of(new Seed(dataDirectory));
+        seed = Optional.of(new Seed(dataDirectory));
         List<ReplicaDirectory> found = ReplicaDirectory.list(dataDirectory);
         try (StateOpenings states = new StateOpenings(
                 storage, found.stream().map(ReplicaDirectory::path).toList())) {

@@ -1,19 +1,19 @@
 package dev.ashlar.store.replica;
 
-import dev.ashlar.common.error.ApiException;
-import dev.ashlar.common.disk.DurableFile;
-import dev.ashlar.common.error.ErrorCode;
-import java.nio.channels.FileChannel;
-import dev.ashlar.common.disk.FileTree;
-import java.nio.file.Files;
 import java.io.IOException;
-import java.util.function.IntPredicate;
-import java.nio.file.Path;
-import dev.ashlar.common.cluster.SeedState;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.function.IntPredicate;
 
+import dev.ashlar.common.cluster.SeedState;
+import dev.ashlar.common.disk.DurableFile;
+import dev.ashlar.common.disk.FileTree;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
 
 /**
  * The seed of a new cluster on this store's disk (ADR 011): {@code seed/shard-N} for each shard, and {@code seed/state}, which
@@ -52,6 +52,11 @@ public final class Seed {
         return directory.resolve("shard-" + shard);
     }
 
+    /** Whether a shard of a complete seed has yet to become a replica. */
+    public boolean holds(int shard) {
+        return state == SeedState.STAGED && Files.isDirectory(shard(shard));
+    }
+
     /** Makes the received seed durable, unless the cluster has formed meanwhile. */
     public synchronized void commit() throws IOException {
         requireNoShards();
@@ -85,14 +90,17 @@ public final class Seed {
     private void requireNone() {
         requireNoShards();
         if (state != SeedState.NONE) {
-            throw new ApiException(ErrorCode.CONFLICT, "another restore has begun on this store (" + state.word()
-                    + "). Nothing was changed; wait for it, or finish it with `ashlar restore FILE --resume`");
+            throw new ApiException(
+                    ErrorCode.CONFLICT,
+                    "another restore has begun on this store (" + state.word()
+                            + "). Nothing was changed; wait for it, or finish it with `ashlar restore FILE --resume`");
         }
     }
 
     private void requireNoShards() {
         if (hasShards) {
-            throw new ApiException(ErrorCode.CONFLICT,
+            throw new ApiException(
+                    ErrorCode.CONFLICT,
                     "the cluster has formed, and accepts no seed. Nothing was changed; repeat `ashlar restore`");
         }
     }
@@ -109,7 +117,7 @@ public final class Seed {
 
     /** Moves a shard into the directory of its replica, unless an interrupted attempt has done that. */
     synchronized void moveTo(int shard, Path replica) throws IOException {
-        if (state == SeedState.STAGED && Files.isDirectory(shard(shard))) {
+        if (holds(shard)) {
             Files.createDirectories(replica.getParent());
             Files.move(shard(shard), replica, StandardCopyOption.ATOMIC_MOVE);
         }

@@ -173,7 +173,8 @@ class RecoveryTest {
         ObjectMapper json = JsonMapper.builder()
                 .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
                 .build();
-        new Recovery(json, "test", new BackupOutput.Form(ExcludedKeyspaces.NONE, false), progress::add).run(List.of(disks), output);
+        new Recovery(json, "test", new BackupOutput.Form(ExcludedKeyspaces.NONE, false), progress::add)
+                .run(List.of(disks), output);
     }
 
     private static List<String> keys(long last) {

@@ -1,33 +1,35 @@
 package dev.ashlar.store.kv;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import dev.ashlar.store.legacy.Formats1To3;
-import java.io.IOException;
-import dev.ashlar.store.kv.row.Item;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.ashlar.common.backup.ShardManifest;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
-import dev.ashlar.store.keyspace.KeyspaceSubmission;
+import dev.ashlar.etcd.proto.Migration;
+import dev.ashlar.mvcc.Keyspace;
 import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.raft.LogEntry;
+import dev.ashlar.raft.state.RocksResources;
+import dev.ashlar.store.keyspace.KeyspaceSubmission;
+import dev.ashlar.store.keyspace.RowCache;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvCommandCodec;
 import dev.ashlar.store.kv.command.KvEnvelope;
-import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
 import dev.ashlar.store.kv.command.Precondition;
-import dev.ashlar.raft.state.RocksResources;
-import dev.ashlar.store.keyspace.RowCache;
-import dev.ashlar.common.backup.ShardManifest;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.api.Test;
-import dev.ashlar.mvcc.Keyspace;
-import dev.ashlar.raft.LogEntry;
-import dev.ashlar.etcd.proto.Migration;
+import dev.ashlar.store.kv.row.Item;
+import dev.ashlar.store.legacy.Formats1To3;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 class SeedResetTest {
     private static final long SAVED_MS = 1_800_000_000_000L;
@@ -44,7 +46,10 @@ class SeedResetTest {
     @BeforeEach
     void openWithKeyTable() throws IOException {
         open();
-        apply(KeyspaceSubmission.encode(KeyspaceCommand.newBuilder().setStampMs(SAVED_MS).setMigration(Migration.newBuilder().setShared(true)).build()));
+        apply(KeyspaceSubmission.encode(KeyspaceCommand.newBuilder()
+                .setStampMs(SAVED_MS)
+                .setMigration(Migration.newBuilder().setShared(true))
+                .build()));
     }
 
     @AfterEach
@@ -72,7 +77,8 @@ class SeedResetTest {
             }
         }
         assertThat(state.reader().dueExpiries(SAVED_MS + laterMs + 9_999, KEYS)).isEmpty();
-        assertThat(state.reader().dueExpiries(SAVED_MS + laterMs + 20_000, 2 * KEYS)).hasSize(KEYS);
+        assertThat(state.reader().dueExpiries(SAVED_MS + laterMs + 20_000, 2 * KEYS))
+                .hasSize(KEYS);
     }
 
     @Test
@@ -86,12 +92,14 @@ class SeedResetTest {
 
         reset(SAVED_MS, Optional.empty());
 
-        assertThat(state.reader().readKeyspace(Keyspaces.DEFAULT, Keyspace::bytes)).isBetween(bytesOfOneVersion, 2 * bytesOfOneVersion - 1);
+        assertThat(state.reader().readKeyspace(Keyspaces.DEFAULT, Keyspace::bytes))
+                .isBetween(bytesOfOneVersion, 2 * bytesOfOneVersion - 1);
         assertThat(state.reader().lockHolder("lock", SAVED_MS)).isEmpty();
         assertThat(state.reader().historyFirst()).isZero();
         assertThat(state.reader().revision()).isEqualTo(REVISION);
         assertThat(state.reader().keyTable().isClosed()).isTrue();
-        assertThat(state.reader().readKeyspace(Keyspaces.DEFAULT, Keyspace::isBeingRestored)).isTrue();
+        assertThat(state.reader().readKeyspace(Keyspaces.DEFAULT, Keyspace::isBeingRestored))
+                .isTrue();
     }
 
     @Test

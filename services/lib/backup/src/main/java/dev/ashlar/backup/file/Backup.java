@@ -1,14 +1,15 @@
 package dev.ashlar.backup.file;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.CheckpointFile;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.Optional;
-import java.nio.file.Path;
-import java.io.PushbackInputStream;
 
 /** What both kinds of backup file say about themselves: a logical backup, and a checkpoint. */
 public sealed interface Backup permits Contents, Checkpoint {
@@ -62,7 +63,9 @@ public sealed interface Backup permits Contents, Checkpoint {
      * cluster that replaces a lost one is often backed up before it has been restored.
      */
     default Optional<String> shortcoming() {
-        if (restoreMark().filter(state -> state.startsWith(Contents.RESTORE_BEGUN)).isPresent()) {
+        if (restoreMark()
+                .filter(state -> state.startsWith(Contents.RESTORE_BEGUN))
+                .isPresent()) {
             return Optional.of("comes from a partly restored cluster");
         }
         return allKeys() > (restoreMark().isPresent() ? 1 : 0) ? Optional.empty() : Optional.of("has no keys");
@@ -80,5 +83,4 @@ public sealed interface Backup permits Contents, Checkpoint {
                 keyspace.map(ExcludedKeyspaces.of(header()).names()::contains).orElse(true);
         return shortcoming().or(() -> omission().filter(_ -> matters));
     }
-
 }

@@ -1,17 +1,17 @@
 package dev.ashlar.backup.file;
 
-import dev.ashlar.common.backup.BackupHeader;
-import dev.ashlar.common.backup.CheckpointFile;
-import java.nio.file.Files;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Path;
 import java.util.Set;
+
+import dev.ashlar.common.backup.BackupHeader;
+import dev.ashlar.common.backup.CheckpointFile;
 import dev.ashlar.common.backup.ShardManifest;
 import dev.ashlar.common.backup.SnapshotRecords;
-
 
 /** The header and the manifests of a {@link CheckpointFile}. Reading it reads no rows. */
 public record Checkpoint(BackupHeader header, List<ShardManifest> shards) implements Backup {
@@ -55,16 +55,23 @@ public record Checkpoint(BackupHeader header, List<ShardManifest> shards) implem
 
     @Override
     public long etcdKeys() {
-        return shards.getFirst().keyspaces().values().stream().mapToLong(Long::longValue).sum();
+        return shards.getFirst().keyspaces().values().stream()
+                .mapToLong(Long::longValue)
+                .sum();
     }
 
     @Override
     public long keysInBothCounts() {
-        return shards.size() == 1 ? Math.min(keys(), shards.getFirst().keyspaces().getOrDefault(Contents.DEFAULT, 0L)) : 0;
+        return shards.size() == 1
+                ? Math.min(keys(), shards.getFirst().keyspaces().getOrDefault(Contents.DEFAULT, 0L))
+                : 0;
     }
 
     @Override
     public Optional<String> restoreMark() {
-        return shards.stream().map(ShardManifest::restoreMark).filter(mark -> !mark.isEmpty()).findFirst();
+        return shards.stream()
+                .map(ShardManifest::restoreMark)
+                .filter(mark -> !mark.isEmpty())
+                .findFirst();
     }
 }

@@ -1,33 +1,34 @@
 package dev.ashlar.backup.file;
 
-import dev.ashlar.client.http.ApiClient;
-import java.util.ArrayList;
-import dev.ashlar.client.error.AshlarException;
-import dev.ashlar.common.backup.BackupHeader;
-import dev.ashlar.client.http.Call;
-import dev.ashlar.common.backup.CheckpointFile;
-import java.util.Comparator;
-import java.time.Duration;
-import dev.ashlar.client.http.Failures;
-import java.util.HashSet;
 import java.io.IOException;
 import java.io.InputStream;
-import dev.ashlar.client.http.JsonValue;
-import dev.ashlar.client.route.LeaderMap;
-import dev.ashlar.common.Limits;
+import java.io.OutputStream;
+import java.net.URI;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.io.OutputStream;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import dev.ashlar.client.error.AshlarException;
+import dev.ashlar.client.http.Answer;
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.Call;
+import dev.ashlar.client.http.Failures;
+import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.client.http.Paths;
+import dev.ashlar.client.http.Problem;
+import dev.ashlar.client.route.LeaderMap;
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.backup.BackupHeader;
+import dev.ashlar.common.backup.CheckpointFile;
 import dev.ashlar.common.backup.ShardManifest;
 import dev.ashlar.common.backup.SnapshotRecords;
-import java.util.stream.Stream;
-import java.util.concurrent.TimeUnit;
-import java.net.URI;
-import dev.ashlar.client.http.Answer;
-import dev.ashlar.client.http.Problem;
-import dev.ashlar.client.http.Paths;
-import java.net.http.HttpResponse;
 
 /**
  * Downloads a checkpoint shard by shard, and verifies it while it arrives. Each shard comes from a replica itself: from a
@@ -58,14 +59,20 @@ public final class CheckpointDownload implements Download.Source {
         if (count == 0) {
             throw new IOException("the cluster has no shards yet");
         }
-        BackupHeader header = new BackupHeader(view.path("cluster_id").asText(), createdMs, view.path("stores").iterator().next().path("version").asText(), count);
+        BackupHeader header = new BackupHeader(
+                view.path("cluster_id").asText(),
+                createdMs,
+                view.path("stores").iterator().next().path("version").asText(),
+                count);
         List<ShardManifest> shards = new ArrayList<>();
         for (int shard = 0; shard < count; shard++) {
             try (InputStream body = open(header.clusterId(), shard)) {
                 if (shard == 0) {
                     CheckpointFile.writeHeader(out, header);
                 }
-                shards.add(CheckpointFile.readShard(progress.counting(new Download.Tee(body, out)), shard, (_, in) -> new SnapshotRecords(in).check(true)));
+                shards.add(CheckpointFile.readShard(
+                        progress.counting(new Download.Tee(body, out)), shard, (_, in) -> new SnapshotRecords(in)
+                                .check(true)));
             }
         }
         CheckpointFile.writeEnd(out, header);
@@ -90,7 +97,12 @@ public final class CheckpointDownload implements Download.Source {
                         return response.body();
                     }
                     try (InputStream body = response.body()) {
-                        refusals.add(new Answer(store, response.statusCode(), response.headers(), body.readNBytes(PROBLEM_BYTES_MAX), false));
+                        refusals.add(new Answer(
+                                store,
+                                response.statusCode(),
+                                response.headers(),
+                                body.readNBytes(PROBLEM_BYTES_MAX),
+                                false));
                     }
                     failures.add(store + ": " + Problem.of(refusals.getLast()).getMessage());
                 } catch (IOException failed) {
@@ -98,15 +110,21 @@ public final class CheckpointDownload implements Download.Source {
                     failures.add(store + ": " + Failures.reason(failed));
                 }
             }
-            Optional<Answer> lasting = refusals.stream().filter(refusal -> refusal.status() < 429).max(Comparator.comparingInt(Answer::status));
+            Optional<Answer> lasting = refusals.stream()
+                    .filter(refusal -> refusal.status() < 429)
+                    .max(Comparator.comparingInt(Answer::status));
             if (lasting.isPresent()) {
                 throw lasting.get().status() == 400 || lasting.get().status() == 404
-                        ? new AshlarException("conflict", 409, "a checkpoint needs stores of 0.6.0 or later, so no backup was made."
-                                + " Finish the upgrade, or leave --checkpoint out.")
+                        ? new AshlarException(
+                                "conflict",
+                                409,
+                                "a checkpoint needs stores of 0.6.0 or later, so no backup was made."
+                                        + " Finish the upgrade, or leave --checkpoint out.")
                         : Problem.of(lasting.get());
             }
             if (System.nanoTime() - deadlineNanos > 0) {
-                throw new IOException("no replica of shard " + shard + " sends a checkpoint: " + String.join("; ", failures));
+                throw new IOException(
+                        "no replica of shard " + shard + " sends a checkpoint: " + String.join("; ", failures));
             }
             TimeUnit.MILLISECONDS.sleep(500);
         }
@@ -117,14 +135,19 @@ public final class CheckpointDownload implements Download.Source {
         List<URI> urls = map.urls(stores.connection());
         Set<String> healthy = new HashSet<>();
         for (JsonValue store : view.path("stores")) {
-            if (store.path("phase").asText().equals("serving") && store.path("alarms").size() == 0) {
+            if (store.path("phase").asText().equals("serving")
+                    && store.path("alarms").size() == 0) {
                 healthy.add(store.path("name").asText());
             }
         }
         Stream<URI> voters = map.voters(view).getOrDefault(shard, List.of()).stream()
-                .sorted(Comparator.comparing((Integer store) -> !healthy.contains(map.names().get(store)))
+                .sorted(Comparator.comparing(
+                                (Integer store) -> !healthy.contains(map.names().get(store)))
                         .thenComparing(store -> store == map.leaderOf(shard)))
                 .map(urls::get);
-        return Stream.concat(voters, stores.connection().endpoints().stream()).distinct().sorted(Comparator.comparing(silent::contains)).toList();
+        return Stream.concat(voters, stores.connection().endpoints().stream())
+                .distinct()
+                .sorted(Comparator.comparing(silent::contains))
+                .toList();
     }
 }

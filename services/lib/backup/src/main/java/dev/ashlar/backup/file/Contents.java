@@ -1,6 +1,5 @@
 package dev.ashlar.backup.file;
 
-import dev.ashlar.common.backup.ShardManifest;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +17,7 @@ import dev.ashlar.common.backup.BackupException;
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupItem;
 import dev.ashlar.common.backup.BackupReader;
-import dev.ashlar.common.backup.ExcludedKeyspaces;
+import dev.ashlar.common.backup.ShardManifest;
 import dev.ashlar.common.backup.ShardSummary;
 
 /** What a logical backup contains, as found by reading it to its verified end. */
@@ -186,12 +185,12 @@ public final class Contents implements Backup {
     }
 
     @Override
-public BackupHeader header() {
+    public BackupHeader header() {
         return reader.header();
     }
 
     @Override
-public long keys() {
+    public long keys() {
         return reader.shards().stream().mapToLong(ShardSummary::items).sum();
     }
 
@@ -199,8 +198,6 @@ public long keys() {
     public long keysInBothCounts() {
         return sharesKeys() ? Math.min(keysWithoutTtl, keysOfDefault()) : 0;
     }
-
-    
 
     @Override
     public long etcdKeys() {

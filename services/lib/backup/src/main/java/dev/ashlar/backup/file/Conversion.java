@@ -1,12 +1,13 @@
 package dev.ashlar.backup.file;
 
-import dev.ashlar.common.disk.FileTree;
-import java.nio.file.Files;
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Path;
-import java.io.File;
+
+import dev.ashlar.common.disk.FileTree;
 
 /**
  * Converts a checkpoint into a logical backup, in a temporary directory that {@link #close} deletes. Only the store's program
@@ -44,9 +45,11 @@ public final class Conversion implements AutoCloseable {
     public Path run(Path checkpoint) throws IOException, InterruptedException {
         long neededBytes = 2 * Files.size(checkpoint);
         Optional<File> disk = scratch.map(Path::toFile).filter(File::isDirectory);
-        if (disk.filter(found -> found.getUsableSpace() - found.getTotalSpace() / 100 * freePercentMin >= neededBytes).isEmpty()) {
+        if (disk.filter(found -> found.getUsableSpace() - found.getTotalSpace() / 100 * freePercentMin >= neededBytes)
+                .isEmpty()) {
             throw new ImpossibleException("that needs " + neededBytes + " bytes of scratch space"
-                    + scratch.map(path -> ", which " + path + " lacks").orElse("") + ". Set ASHLAR_SORT_DIR to a directory with room");
+                    + scratch.map(path -> ", which " + path + " lacks").orElse("")
+                    + ". Set ASHLAR_SORT_DIR to a directory with room");
         }
         directory = Optional.of(Files.createTempDirectory(scratch.orElseThrow(), "ashlar-"));
         Path output = directory.get().resolve(checkpoint.getFileName()).toAbsolutePath();

@@ -53,8 +53,7 @@ public final class Download {
     }
 
     /** Writes a backup to a file, which gets its name only when it is complete and on the disk. */
-    public static Backup to(Path file, Source source)
-            throws IOException, InterruptedException {
+    public static Backup to(Path file, Source source) throws IOException, InterruptedException {
         Path part = part(file);
         part.toFile().deleteOnExit(); // for Ctrl-C
         try {
@@ -80,8 +79,7 @@ public final class Download {
     }
 
     /** Writes a backup to a file and syncs it. The caller renames or deletes the file, also after a failure. */
-    public static Backup toPart(Path part, Source source)
-            throws IOException, InterruptedException {
+    public static Backup toPart(Path part, Source source) throws IOException, InterruptedException {
         try (FileChannel channel = FileChannel.open(part, CREATE, WRITE, TRUNCATE_EXISTING)) {
             Backup contents = source.writeTo(new BufferedOutputStream(new SteadySync(channel), BUFFER_BYTES));
             channel.force(true);

@@ -1,9 +1,9 @@
 package dev.ashlar.backup.file;
 
-import java.io.OutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Locale;

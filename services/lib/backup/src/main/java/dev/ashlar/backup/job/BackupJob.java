@@ -1,8 +1,5 @@
 package dev.ashlar.backup.job;
 
-import dev.ashlar.backup.file.Backup;
-import dev.ashlar.backup.file.CheckpointDownload;
-import dev.ashlar.common.error.ErrorCode;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,7 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.Backup;
+import dev.ashlar.backup.file.CheckpointDownload;
 import dev.ashlar.backup.file.Download;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.file.StoredBackup;
@@ -25,6 +23,7 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.cluster.ClusterHeader;
 import dev.ashlar.common.disk.FreeSpace;
+import dev.ashlar.common.error.ErrorCode;
 
 /**
  * The command of the backup CronJob: {@code backup DIRECTORY}.

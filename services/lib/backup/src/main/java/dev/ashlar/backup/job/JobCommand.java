@@ -1,6 +1,5 @@
 package dev.ashlar.backup.job;
 
-import dev.ashlar.backup.file.Conversion;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
+import dev.ashlar.backup.file.Conversion;
 import dev.ashlar.common.dns.NameCache;
 import dev.ashlar.common.error.MessageStream;
 

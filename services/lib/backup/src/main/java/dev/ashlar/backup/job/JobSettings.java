@@ -1,7 +1,5 @@
 package dev.ashlar.backup.job;
 
-import dev.ashlar.common.cluster.SeedState;
-import dev.ashlar.backup.restore.SeedStatus;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -12,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 import dev.ashlar.backup.archiver.ArchiverSettings;
+import dev.ashlar.backup.restore.SeedStatus;
 import dev.ashlar.backup.s3.Bucket;
 import dev.ashlar.backup.s3.S3Location;
 import dev.ashlar.client.http.ApiClient;
@@ -21,6 +20,7 @@ import dev.ashlar.client.http.Endpoints;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Tls;
 import dev.ashlar.common.cluster.ClusterHeader;
+import dev.ashlar.common.cluster.SeedState;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.query.Durations;
 

@@ -1,9 +1,9 @@
 package dev.ashlar.backup.job;
 
-import java.util.Map;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import dev.ashlar.backup.restore.CommandLines;
@@ -29,10 +29,12 @@ public record RecoverArguments(
         Optional<String> at,
         Optional<String> timeline,
         ExcludedKeyspaces excluded,
-        boolean asksForCheckpoint, boolean isJob, Optional<Path> output) {
+        boolean asksForCheckpoint,
+        boolean isJob,
+        Optional<Path> output) {
     public static final String CHECKPOINT = "--checkpoint";
 
-public static final String USAGE = """
+    public static final String USAGE = """
             usage: recover --from DIR [--from DIR...] [--exclude-keyspaces NAMES] [--checkpoint] FILE
                    recover --from s3://BUCKET/PREFIX --list
                    recover --from s3://BUCKET/PREFIX --at TIME|latest [--timeline NAME] [--exclude-keyspaces NAMES] [--checkpoint] FILE""";
@@ -50,7 +52,7 @@ public static final String USAGE = """
                         "--from",
                         "SOURCE",
                         "An archive, as s3://BUCKET/PREFIX. Or the data directory of a stopped store, once for each disk."
-+ " Or a checkpoint, which is converted into a logical backup.");
+                                + " Or a checkpoint, which is converted into a logical backup.");
         return (needsSource ? syntax.required() : syntax)
                 .flag("--list", "Show the periods that the archive can recover, and its gaps.")
                 .option("--at", "TIME", "A time with its zone, such as 2027-01-31T14:05:09Z, or 'latest'.")
@@ -60,7 +62,7 @@ public static final String USAGE = """
                         "NAMES",
                         "Leave out these keyspaces, separated by commas, as when their restore is unfinished.")
                 .flag(CHECKPOINT, "Write a checkpoint, which is faster to write and to restore.")
-.optional("FILE", "The backup to write; must not exist.");
+                .optional("FILE", "The backup to write; must not exist.");
     }
 
     /** Parses the words that follow {@code recover} in the arguments of the store's program. */
@@ -87,7 +89,9 @@ public static final String USAGE = """
                 Optional.ofNullable(given.text("--at")),
                 // Kustomize cannot leave out the argument of an unset parameter.
                 Optional.ofNullable(given.text("--timeline")).filter(name -> !(isJob && name.isEmpty())),
-                ExcludedKeyspaces.parse(given.text(ExcludedKeyspaces.OPTION, "")), given.has(CHECKPOINT), isJob,
+                ExcludedKeyspaces.parse(given.text(ExcludedKeyspaces.OPTION, "")),
+                given.has(CHECKPOINT),
+                isJob,
                 Optional.ofNullable(given.path("FILE")));
         arguments.check();
         return arguments;
@@ -110,16 +114,17 @@ public static final String USAGE = """
             words.addAll(List.of(ExcludedKeyspaces.OPTION, excluded.text()));
         }
         if (asksForCheckpoint) {
-words.add(CHECKPOINT);
-}
-output.ifPresent(file -> words.add(file.toAbsolutePath().toString()));
+            words.add(CHECKPOINT);
+        }
+        output.ifPresent(file -> words.add(file.toAbsolutePath().toString()));
         return words;
     }
 
     /** The same recovery from one timeline of an archive, as a command that a message can recommend. */
     public String commandFor(String url, String timelineName) {
         List<String> words = new ArrayList<>(List.of("recover"));
-        words.addAll(new RecoverArguments(List.of(url), false, at, Optional.of(timelineName), excluded, asksForCheckpoint, false, output)
+        words.addAll(new RecoverArguments(
+                        List.of(url), false, at, Optional.of(timelineName), excluded, asksForCheckpoint, false, output)
                 .words());
         return CommandLines.local(words);
     }
@@ -144,7 +149,9 @@ output.ifPresent(file -> words.add(file.toAbsolutePath().toString()));
                     "--list, --at and --timeline need an archive: --from s3://BUCKET/PREFIX");
         }
         require(!isJob || at.isPresent(), "--job needs --at TIME");
-        require(!asksForCheckpoint || (!lists && excluded.isEmpty()), CHECKPOINT + " goes with neither --list nor " + ExcludedKeyspaces.OPTION);
+        require(
+                !asksForCheckpoint || (!lists && excluded.isEmpty()),
+                CHECKPOINT + " goes with neither --list nor " + ExcludedKeyspaces.OPTION);
         if (lists) {
             require(output.isEmpty() && timeline.isEmpty(), "--list takes neither a FILE nor --timeline");
             require(excluded.isEmpty(), "--list does not take " + ExcludedKeyspaces.OPTION);

@@ -1,12 +1,5 @@
 package dev.ashlar.backup.job;
 
-import dev.ashlar.backup.file.Backup;
-import dev.ashlar.client.http.Call;
-import dev.ashlar.backup.file.Conversion;
-import dev.ashlar.client.http.JsonValue;
-import dev.ashlar.backup.restore.Restorer;
-import dev.ashlar.common.cluster.SeedState;
-import dev.ashlar.backup.restore.SeedStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import dev.ashlar.backup.file.Backup;
 import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.Conversion;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.file.StoredBackup;
 import dev.ashlar.backup.restore.CommandLines;
@@ -25,6 +20,8 @@ import dev.ashlar.backup.restore.KeyGate;
 import dev.ashlar.backup.restore.RefusedException;
 import dev.ashlar.backup.restore.Request;
 import dev.ashlar.backup.restore.Restore;
+import dev.ashlar.backup.restore.Restorer;
+import dev.ashlar.backup.restore.SeedStatus;
 import dev.ashlar.backup.s3.Bucket;
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.error.UnknownOutcomeException;
@@ -34,6 +31,7 @@ import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
 import dev.ashlar.common.backup.BackupException;
+import dev.ashlar.common.cluster.SeedState;
 
 /**
  * The command of the Job that restores a backup into a new cluster: {@code restore PATH}, where the path is a backup or
@@ -72,8 +70,9 @@ final class RestoreJob {
         RestoreJob job = new RestoreJob(environment);
         return exitCode(() -> {
             try (ApiClient stores = job.settings.storesOfOneCluster();
-Conversion conversion = new Conversion(converter, job.settings.sortDirectory(), SortSpace.FREE_PERCENT_MIN)) {
-job.restore(stores, path, conversion);
+                    Conversion conversion =
+                            new Conversion(converter, job.settings.sortDirectory(), SortSpace.FREE_PERCENT_MIN)) {
+                job.restore(stores, path, conversion);
             }
         });
     }
@@ -113,7 +112,7 @@ job.restore(stores, path, conversion);
     }
 
     private void restore(ApiClient stores, Path path, Conversion conversion) throws IOException, InterruptedException {
-                SeedState seeding = SeedStatus.of(stores).state();
+        SeedState seeding = SeedStatus.of(stores).state();
         if (seeding == SeedState.LOST) {
             throw new RefusedException(SeedStatus.LOST);
         }
@@ -124,7 +123,11 @@ job.restore(stores, path, conversion);
         }
         boolean resumes = state.startsWith(Contents.RESTORE_BEGUN);
         Chosen chosen = choose(resumes ? begun(path, state) : path);
-        Restorer restore = Restorer.of(stores, chosen.file(), chosen.contents(), conversion,
+        Restorer restore = Restorer.of(
+                stores,
+                chosen.file(),
+                chosen.contents(),
+                conversion,
                 new Request(
                         resumes,
                         settings.separatesApis(),
@@ -222,8 +225,6 @@ job.restore(stores, path, conversion);
                     file + ": " + damaged.getMessage() + ". Move it away, or name the file to restore");
         }
     }
-
-    
 
     private static String readMark(ApiClient stores) throws InterruptedException {
         Answer mark = KeyGate.read(stores, Paths.key(Contents.RESTORE_MARK));

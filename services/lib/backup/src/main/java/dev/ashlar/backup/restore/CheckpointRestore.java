@@ -1,34 +1,35 @@
 package dev.ashlar.backup.restore;
 
-import dev.ashlar.client.http.Answer;
-import dev.ashlar.client.http.ApiClient;
-import dev.ashlar.client.error.AshlarException;
-import dev.ashlar.client.http.Call;
-import dev.ashlar.backup.file.Checkpoint;
-import dev.ashlar.common.backup.CheckpointFile;
-import java.util.function.Consumer;
-import dev.ashlar.backup.file.Contents;
-import dev.ashlar.backup.file.Conversion;
-import java.time.Duration;
-import dev.ashlar.common.error.ErrorCode;
-import dev.ashlar.client.http.Failures;
-import java.nio.file.Files;
 import java.io.IOException;
 import java.io.InputStream;
-import dev.ashlar.client.http.JsonValue;
-import dev.ashlar.client.route.LeaderMap;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.nio.file.Path;
-import dev.ashlar.client.http.Problem;
-import dev.ashlar.backup.file.Progress;
-import dev.ashlar.common.cluster.SeedState;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.net.URI;
+import java.util.function.Consumer;
+
+import dev.ashlar.backup.file.Checkpoint;
+import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.Conversion;
+import dev.ashlar.backup.file.Progress;
+import dev.ashlar.client.error.AshlarException;
+import dev.ashlar.client.http.Answer;
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.Call;
+import dev.ashlar.client.http.Failures;
+import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
+import dev.ashlar.client.http.Problem;
+import dev.ashlar.client.route.LeaderMap;
+import dev.ashlar.common.backup.CheckpointFile;
+import dev.ashlar.common.cluster.SeedState;
+import dev.ashlar.common.error.ErrorCode;
 
 /**
  * The restore of a checkpoint (ADR 011). A cluster that waits for it is seeded: one store gets the file, the coordinators add
@@ -50,7 +51,14 @@ final class CheckpointRestore implements Restorer {
 
     private Optional<Restore> converted = Optional.empty();
 
-    CheckpointRestore(ApiClient stores, Path file, Checkpoint backup, Conversion conversion, Request request, Restore.Settings settings, Consumer<String> notes) {
+    CheckpointRestore(
+            ApiClient stores,
+            Path file,
+            Checkpoint backup,
+            Conversion conversion,
+            Request request,
+            Restore.Settings settings,
+            Consumer<String> notes) {
         this.stores = stores;
         this.file = file;
         this.backup = backup;
@@ -64,28 +72,34 @@ final class CheckpointRestore implements Restorer {
     /** Converts the checkpoint if it cannot seed the cluster, since only its rows show what a restore would do then. */
     @Override
     public Plan.Steps plan() throws IOException, InterruptedException {
-        Plan.Steps plan = Restore.awaitPlan(() -> SeedPlanner.plan(backup, request, survey()), request, settings, notes);
+        Plan.Steps plan =
+                Restore.awaitPlan(() -> SeedPlanner.plan(backup, request, survey()), request, settings, notes);
         if (plan.steps().isEmpty() || !(plan.steps().getFirst() instanceof Step.Convert(String why))) {
             return plan;
         }
         notes.accept("converting the checkpoint into a logical backup, since " + why);
         Path logical = conversion.run(file);
-        converted = Optional.of(new Restore(stores, logical, Contents.verify(logical, Progress.silent()), request, settings, notes));
+        converted = Optional.of(
+                new Restore(stores, logical, Contents.verify(logical, Progress.silent()), request, settings, notes));
         return converted.get().plan();
     }
 
     private SeedPlanner.Cluster survey() throws InterruptedException {
         SeedStatus status = SeedStatus.of(stores);
-        if (status.state() != SeedState.COPYING && status.state() != SeedState.FORMED) {
+        boolean hasShards =
+                Set.of(SeedState.COPYING, SeedState.FORMED, SeedState.UNKNOWN).contains(status.state());
+        if (!hasShards || !isSeededFromThisFile()) {
             return new SeedPlanner.Cluster(status.state(), status.shards(), SeedPlanner.Seeded.NO, Set.of());
         }
-        // A keyspace accepts any restore while it is empty, and afterwards only the one that it has.
-        KeyspaceRows rows = new KeyspaceRows(stores, Contents.DEFAULT, OptionalInt.empty());
-        if (rows.check(RestoreId.NONE, false).ok() || !rows.check(restoreId, false).ok()) {
-            return new SeedPlanner.Cluster(status.state(), status.shards(), SeedPlanner.Seeded.NO, Set.of());
-        }
-        SeedPlanner.Seeded seeded = KeyGate.isClosed(stores) ? SeedPlanner.Seeded.UNFINISHED : SeedPlanner.Seeded.FINISHED;
+        SeedPlanner.Seeded seeded =
+                KeyGate.isClosed(stores) ? SeedPlanner.Seeded.UNFINISHED : SeedPlanner.Seeded.FINISHED;
         return new SeedPlanner.Cluster(status.state(), status.shards(), seeded, Survey.closedKeyspaces(stores));
+    }
+
+    private boolean isSeededFromThisFile() throws InterruptedException {
+        return new KeyspaceRows(stores, Contents.DEFAULT, OptionalInt.empty())
+                .restoreId()
+                .equals(restoreId);
     }
 
     @Override
@@ -109,7 +123,8 @@ final class CheckpointRestore implements Restorer {
     private void send(Progress progress) throws IOException, InterruptedException {
         URI store = SeedStatus.of(stores).store();
         String mark = request.isJob() ? "?mark=" + Paths.encoded(Contents.RESTORE_BEGUN + file.getFileName()) : "";
-        Call call = new Call("PUT", SeedStatus.PATH + mark, Map.of("Content-Type", "application/octet-stream"), Optional.empty());
+        Call call = new Call(
+                "PUT", SeedStatus.PATH + mark, Map.of("Content-Type", "application/octet-stream"), Optional.empty());
         notes.accept("seeding the cluster through " + store);
         progress.expect("sending", Files.size(file));
         Answer response;
@@ -135,12 +150,22 @@ final class CheckpointRestore implements Restorer {
     private void awaitReplicas(Progress progress) throws InterruptedException {
         long progressNanos = System.nanoTime();
         long lastEvidence = -1;
-        for (SeedState state = SeedStatus.of(stores).state(); state != SeedState.FORMED; state = SeedStatus.of(stores).state()) {
+        while (true) {
+            SeedState state = SeedStatus.of(stores).state();
             if (state == SeedState.LOST) {
                 throw new RefusedException(SeedStatus.LOST);
             }
+            // An empty keyspace would accept the step that opens it, too.
+            if (state == SeedState.FORMED && !isSeededFromThisFile()) {
+                throw interrupted("the cluster has formed without this checkpoint");
+            }
             JsonValue view = JsonValue.of(stores.ask(Call.get("/v1/cluster")));
-            long voters = LeaderMap.parse(view).voters(view).values().stream().mapToLong(List::size).sum();
+            if (state == SeedState.FORMED && isEveryShardSeeded(view)) {
+                return;
+            }
+            long voters = LeaderMap.parse(view).voters(view).values().stream()
+                    .mapToLong(List::size)
+                    .sum();
             long evidence = voters;
             for (JsonValue store : view.path("stores")) {
                 evidence += store.path("data_bytes").asLong() >> 20;
@@ -149,15 +174,23 @@ final class CheckpointRestore implements Restorer {
             lastEvidence = Math.max(lastEvidence, evidence);
             Duration patience = settings.timeout().plus(state == SeedState.COPYING ? COPY_PATIENCE : Duration.ZERO);
             if (System.nanoTime() - progressNanos > patience.toNanos()) {
-                throw interrupted("the cluster has made no progress with its replicas for " + patience.toSeconds() + " s; `ashlar status` and `ashlar events` show why");
+                throw interrupted(
+                        "a shard lacks its data or its replicas, and nothing has progressed for " + patience.toSeconds()
+                                + " s. The keys stay closed; `ashlar status` and `ashlar events` show why");
             }
             progress.show("copying to the other stores, replicas: " + voters);
             TimeUnit.MILLISECONDS.sleep(POLL_MS);
         }
-        // An empty keyspace would accept the step that opens it, too.
-        if (survey().seeded() == SeedPlanner.Seeded.NO) {
-            throw interrupted("the cluster has formed without this checkpoint");
+    }
+
+    /** Only a shard that began from its seed has a revision above the saved one. */
+    private boolean isEveryShardSeeded(JsonValue view) {
+        int seeded = 0;
+        for (JsonValue shard : view.path("shards")) {
+            long saved = backup.shards().get(shard.path("shard").asInt()).revision();
+            seeded += shard.path("revision").asLong() > saved ? 1 : 0;
         }
+        return seeded == backup.shards().size();
     }
 
     private void open(String name) throws IOException, InterruptedException {

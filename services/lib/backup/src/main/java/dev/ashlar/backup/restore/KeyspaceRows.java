@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.LongConsumer;
 
 import dev.ashlar.backup.file.EtcdRow;
@@ -91,6 +92,14 @@ final class KeyspaceRows {
             after = List.of(EtcdRow.ofKey(
                     Base64.getDecoder().decode(page.path("last_key").asText())));
         }
+    }
+
+    /** The ID of the keyspace's last restore. Empty without one, and from a cluster before 0.6.0 or not yet finalized. */
+    String restoreId() throws InterruptedException {
+        Answer response = send(RestoreId.NONE + "&count=true", List.of(), Optional.empty());
+        return Set.of(400, 404, 409).contains(response.status())
+                ? ""
+                : JsonValue.of(succeeded(response)).path("backup").asText();
     }
 
     /** Asks which keys exist. Empty if the store is older than 0.5.0, or the login does not suffice. */

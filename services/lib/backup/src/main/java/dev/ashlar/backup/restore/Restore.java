@@ -1,6 +1,5 @@
 package dev.ashlar.backup.restore;
 
-import dev.ashlar.common.cluster.SeedState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -23,6 +22,7 @@ import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
+import dev.ashlar.common.cluster.SeedState;
 
 /**
  * The restore of a verified logical backup, or of a part of it.
@@ -89,10 +89,19 @@ public final class Restore implements Restorer {
     }
 
     private Plan planOnce() throws IOException, InterruptedException {
-        Target target = new Survey(stores, file, backup, request).read();
-        return target.shards() == 0 && SeedStatus.of(stores).state() == SeedState.WAITING
-                ? new Plan.Steps(List.of(new Step.FormEmpty()), List.of(), List.of())
-                : Planner.plan(backup, request, target);
+        Survey survey = new Survey(stores, file, backup, request);
+        Target target = survey.read();
+        Optional<SeedStatus> waiting = target.shards() > 0
+                ? Optional.empty()
+                : Optional.of(SeedStatus.of(stores)).filter(seed -> seed.state() == SeedState.WAITING);
+        if (waiting.isEmpty()) {
+            return Planner.plan(backup, request, target);
+        }
+        // A formed cluster can no longer be seeded, so a restore that would be refused must not form it.
+        return Planner.plan(backup, request, survey.ofEmptyCluster(waiting.get().shards()))
+                        instanceof Plan.Refusal refusal
+                ? refusal
+                : new Plan.Steps(List.of(new Step.FormEmpty()), List.of(), List.of());
     }
 
     @FunctionalInterface

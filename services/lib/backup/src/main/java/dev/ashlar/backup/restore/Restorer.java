@@ -1,23 +1,31 @@
 package dev.ashlar.backup.restore;
 
-import dev.ashlar.client.http.ApiClient;
-import dev.ashlar.backup.file.Backup;
-import dev.ashlar.backup.file.Checkpoint;
-import java.util.function.Consumer;
-import dev.ashlar.backup.file.Contents;
-import dev.ashlar.backup.file.Conversion;
 import java.io.IOException;
 import java.nio.file.Path;
-import dev.ashlar.backup.file.Progress;
+import java.util.function.Consumer;
 
+import dev.ashlar.backup.file.Backup;
+import dev.ashlar.backup.file.Checkpoint;
+import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.Conversion;
+import dev.ashlar.backup.file.Progress;
+import dev.ashlar.client.http.ApiClient;
 
 /** The restore of a backup of either kind. An object runs one plan, on one thread. */
 public sealed interface Restorer permits Restore, CheckpointRestore {
     /** @param conversion used if the backup is a checkpoint that cannot seed the cluster */
-    static Restorer of(ApiClient stores, Path file, Backup backup, Conversion conversion, Request request, Restore.Settings settings, Consumer<String> notes) {
+    static Restorer of(
+            ApiClient stores,
+            Path file,
+            Backup backup,
+            Conversion conversion,
+            Request request,
+            Restore.Settings settings,
+            Consumer<String> notes) {
         return switch (backup) {
             case Contents logical -> new Restore(stores, file, logical, request, settings, notes);
-            case Checkpoint checkpoint -> new CheckpointRestore(stores, file, checkpoint, conversion, request, settings, notes);
+            case Checkpoint checkpoint ->
+                new CheckpointRestore(stores, file, checkpoint, conversion, request, settings, notes);
         };
     }
 

@@ -1,19 +1,18 @@
 package dev.ashlar.backup.restore;
 
 import java.util.ArrayList;
-import dev.ashlar.backup.file.Checkpoint;
 import java.util.Collection;
 import java.util.Comparator;
-import dev.ashlar.backup.file.Contents;
 import java.util.List;
 import java.util.Optional;
-import dev.ashlar.common.cluster.SeedState;
 import java.util.Set;
 
+import dev.ashlar.backup.file.Checkpoint;
+import dev.ashlar.backup.file.Contents;
+import dev.ashlar.common.cluster.SeedState;
 
 /** The decisions of a restore from a checkpoint, as a pure function of the backup, the request and the cluster's state. */
 final class SeedPlanner {
-    
 
     /** What a cluster with shards has of this checkpoint. */
     enum Seeded {
@@ -33,7 +32,10 @@ final class SeedPlanner {
             case FORMING -> later("the cluster is forming");
             case RECEIVING, STAGED -> later("a store is being seeded");
             case LOST -> new Plan.Refusal(SeedStatus.LOST);
-            case WAITING -> obstacle(backup, request, cluster).orElseGet(() -> steps(List.of(new Step.SendSeed(), new Step.AwaitReplicas()), backup.keyspaces()));
+            case WAITING ->
+                obstacle(backup, request, cluster)
+                        .orElseGet(() ->
+                                steps(List.of(new Step.SendSeed(), new Step.AwaitReplicas()), backup.keyspaces()));
             default -> formed(backup, request, cluster);
         };
     }
@@ -43,7 +45,8 @@ final class SeedPlanner {
             return Optional.of(convert("only a part of it is restored"));
         }
         if (cluster.shards() != backup.header().shards()) {
-            return Optional.of(convert("it has " + backup.header().shards() + " shards, and the cluster has " + cluster.shards()));
+            return Optional.of(
+                    convert("it has " + backup.header().shards() + " shards, and the cluster has " + cluster.shards()));
         }
         return backup.canSeed() ? Optional.empty() : Optional.of(convert("it has an older data format"));
     }
@@ -51,9 +54,14 @@ final class SeedPlanner {
     private static Plan formed(Checkpoint backup, Request request, Cluster cluster) {
         if (cluster.seeded() == Seeded.UNFINISHED) {
             return request.isJob() || (request.resumes() && request.only().isEmpty())
-                    ? steps(List.of(new Step.AwaitReplicas()), backup.keyspaces().stream().filter(cluster.closedKeyspaces()::contains).toList())
-                    : new Plan.Refusal("a restore of this checkpoint is running, or was interrupted; nothing was changed. Finish an interrupted one with "
-                            + request.commands().restore(Optional.empty(), true, false) + ".");
+                    ? steps(
+                            List.of(new Step.AwaitReplicas()),
+                            backup.keyspaces().stream()
+                                    .filter(cluster.closedKeyspaces()::contains)
+                                    .toList())
+                    : new Plan.Refusal(
+                            "a restore of this checkpoint is running, or was interrupted; nothing was changed. Finish an interrupted one with "
+                                    + request.commands().restore(Optional.empty(), true, false) + ".");
         }
         // Only the Job's last mark is missing.
         return cluster.seeded() == Seeded.FINISHED && request.isJob()
@@ -64,7 +72,9 @@ final class SeedPlanner {
     /** A store makes no backup while {@code default} is being restored, so {@code default} opens last. */
     private static Plan steps(List<Step> first, Collection<String> keyspaces) {
         List<Step> steps = new ArrayList<>(first);
-        keyspaces.stream().sorted(Comparator.comparing(Contents.DEFAULT::equals)).forEach(name -> steps.add(new Step.Open(name)));
+        keyspaces.stream()
+                .sorted(Comparator.comparing(Contents.DEFAULT::equals))
+                .forEach(name -> steps.add(new Step.Open(name)));
         steps.add(new Step.OpenKeys());
         return new Plan.Steps(List.copyOf(steps), List.of(), List.of());
     }

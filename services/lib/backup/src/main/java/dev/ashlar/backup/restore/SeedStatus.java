@@ -1,13 +1,13 @@
 package dev.ashlar.backup.restore;
 
+import java.net.URI;
+
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Problem;
 import dev.ashlar.common.cluster.SeedState;
-import java.net.URI;
-
 
 /**
  * The response of {@code GET /v1/seed}.
@@ -16,9 +16,10 @@ import java.net.URI;
  * @param store the store that has responded
  */
 public record SeedStatus(SeedState state, int shards, URI store) {
-    public static final String LOST = "a disk was lost before the restored data had all its replicas. Start the cluster with empty disks, and repeat the restore.";
+    public static final String LOST =
+            "a disk was lost before the restored data had all its replicas. Start the cluster with empty disks, and repeat the restore.";
 
-static final String PATH = "/v1/seed";
+    static final String PATH = "/v1/seed";
 
     public static SeedStatus of(ApiClient stores) throws InterruptedException {
         Answer response = stores.send(Call.get(PATH));
@@ -29,6 +30,9 @@ static final String PATH = "/v1/seed";
             throw Problem.of(response);
         }
         JsonValue status = JsonValue.of(response);
-        return new SeedStatus(SeedState.of(status.path("state").asText()), status.path("shards").asInt(), response.from());
+        return new SeedStatus(
+                SeedState.of(status.path("state").asText()),
+                status.path("shards").asInt(),
+                response.from());
     }
 }

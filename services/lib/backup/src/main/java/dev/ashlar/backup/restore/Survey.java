@@ -1,7 +1,5 @@
 package dev.ashlar.backup.restore;
 
-import dev.ashlar.common.backup.CheckpointFile;
-import java.util.stream.Collectors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -17,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import dev.ashlar.backup.file.Contents;
@@ -31,6 +30,7 @@ import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
+import dev.ashlar.common.backup.CheckpointFile;
 
 /** Reads the {@link Target} of a restore from stores of any release. It changes nothing. */
 final class Survey {
@@ -103,6 +103,32 @@ final class Survey {
                         : Optional.empty());
     }
 
+    /** The target that a new cluster will be once it has formed. */
+    Target ofEmptyCluster(int shards) throws IOException {
+        Map<String, Target.Keyspace> keyspaces = new LinkedHashMap<>();
+        for (String name : request.keyspace(backup, shards)
+                .map(one -> List.of(one.target()))
+                .orElseGet(() -> request.keyspaces(backup, shards == 1))) {
+            // The missing keys of a prefix belong into a keyspace that is in use.
+            boolean exists = name.equals(Contents.DEFAULT)
+                    && request.only().flatMap(Selection::prefix).isEmpty();
+            keyspaces.put(
+                    name,
+                    new Target.Keyspace(
+                            exists ? State.EMPTY : State.MISSING, RestoreId.NONE, false, "", Listed.UNKNOWN));
+        }
+        return new Target(
+                "",
+                shards,
+                List.of(),
+                shards == 1,
+                false,
+                Optional.empty(),
+                keyspaces,
+                shards == 1 ? collision() : Optional.empty(),
+                Optional.empty());
+    }
+
     private static List<Target.Disk> disks(JsonValue cluster) {
         List<Target.Disk> disks = new ArrayList<>();
         for (JsonValue store : cluster.path("stores")) {
@@ -119,7 +145,9 @@ final class Survey {
     /** The keyspaces with an unfinished restore. */
     static Set<String> closedKeyspaces(ApiClient stores) throws InterruptedException {
         Map<String, Listed> listed = list(stores);
-        return listed.keySet().stream().filter(name -> listed.get(name).state().equals(RESTORING)).collect(Collectors.toSet());
+        return listed.keySet().stream()
+                .filter(name -> listed.get(name).state().equals(RESTORING))
+                .collect(Collectors.toSet());
     }
 
     /** The keyspaces by their names; none while the cluster is not finalized. */
@@ -174,7 +202,9 @@ final class Survey {
         }
         State ifSame = hasFormat4 || !listed.state().isEmpty() ? State.FINISHED : State.BEGUN;
         boolean isSame = rows.check(request.id(backup), false).ok()
-                || (request.only().isEmpty() && rows.check(CheckpointFile.restoreId(backup.header()), false).ok());
+                || (request.only().isEmpty()
+                        && rows.check(CheckpointFile.restoreId(backup.header()), false)
+                                .ok());
         State state = isSame ? ifSame : State.IN_USE;
         return new Target.Keyspace(
                 state, RestoreId.NONE, rows.check(RestoreId.NONE, true).ok(), why, listed);

@@ -1,28 +1,30 @@
 package dev.ashlar.backup.file;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import java.util.Arrays;
-import dev.ashlar.common.backup.BackupException;
-import dev.ashlar.common.backup.BackupHeader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import dev.ashlar.common.backup.CheckpointFile;
-import dev.ashlar.common.backup.Crc32c;
-import java.nio.file.Files;
-import java.util.HexFormat;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.io.OutputStream;
-import java.nio.file.Path;
+import java.util.TreeMap;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import dev.ashlar.common.backup.BackupException;
+import dev.ashlar.common.backup.BackupHeader;
+import dev.ashlar.common.backup.CheckpointFile;
+import dev.ashlar.common.backup.Crc32c;
 import dev.ashlar.common.backup.ShardManifest;
 import dev.ashlar.common.backup.SnapshotRecords;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class CheckpointTest {
     /** A checkpoint of 0.6.0 with one shard, whose only file has three bytes. */
@@ -36,7 +38,8 @@ class CheckpointTest {
     @Test
     void theBytesOfTheFileNeverChange() throws IOException {
         assertThat(HexFormat.of().formatHex(file(4, ""))).isEqualTo(RELEASED);
-        assertThat(verify(HexFormat.of().parseHex(RELEASED))).isEqualTo(new Checkpoint(HEADER, List.of(manifest(4, ""))));
+        assertThat(verify(HexFormat.of().parseHex(RELEASED)))
+                .isEqualTo(new Checkpoint(HEADER, List.of(manifest(4, ""))));
     }
 
     @Test
@@ -63,7 +66,9 @@ class CheckpointTest {
             assertThatThrownBy(() -> verify(changed)).as("byte %d", at).isInstanceOf(BackupException.class);
             assertThatThrownBy(() -> verify(cut)).as("%d bytes", at).isInstanceOf(BackupException.class);
             Path truncated = Files.write(directory.resolve("cut"), cut);
-            assertThatThrownBy(() -> Backup.inspect(truncated, Progress.silent())).as("%d bytes", at).isInstanceOf(BackupException.class);
+            assertThatThrownBy(() -> Backup.inspect(truncated, Progress.silent()))
+                    .as("%d bytes", at)
+                    .isInstanceOf(BackupException.class);
         }
         assertThatThrownBy(() -> verify(Arrays.copyOf(file, file.length + 1))).isInstanceOf(BackupException.class);
     }
@@ -93,10 +98,23 @@ class CheckpointTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         byte[] data = {1, 2, 3};
         CheckpointFile.writeHeader(out, HEADER);
-        record(out, 'F', ByteBuffer.allocate(9).putLong(data.length).put((byte) 'a').array());
+        record(
+                out,
+                'F',
+                ByteBuffer.allocate(9).putLong(data.length).put((byte) 'a').array());
         record(out, 'C', data);
-        record(out, 'E', ByteBuffer.allocate(4).putInt(Crc32c.of(data, data.length)).array());
-        record(out, 'D', ByteBuffer.allocate(20).putLong(7).putInt(1).putLong(data.length).array());
+        record(
+                out,
+                'E',
+                ByteBuffer.allocate(4).putInt(Crc32c.of(data, data.length)).array());
+        record(
+                out,
+                'D',
+                ByteBuffer.allocate(20)
+                        .putLong(7)
+                        .putInt(1)
+                        .putLong(data.length)
+                        .array());
         manifest(format, mark).writeTo(out);
         CheckpointFile.writeEnd(out, HEADER);
         return out.toByteArray();
@@ -104,7 +122,11 @@ class CheckpointTest {
 
     private static void record(OutputStream out, char type, byte[] payload) throws IOException {
         int crc = SnapshotRecords.crc((byte) type, payload.length, Crc32c.of(payload, payload.length));
-        out.write(ByteBuffer.allocate(9).put((byte) type).putInt(payload.length).putInt(crc).array());
+        out.write(ByteBuffer.allocate(9)
+                .put((byte) type)
+                .putInt(payload.length)
+                .putInt(crc)
+                .array());
         out.write(payload);
     }
 }

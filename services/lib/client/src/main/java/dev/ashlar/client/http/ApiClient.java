@@ -154,7 +154,8 @@ public final class ApiClient implements AutoCloseable {
 
     /** Sends a stream once, to one server, as the body of a call that has none. */
     public Answer upload(URI endpoint, Call call, InputStream body) throws IOException, InterruptedException {
-        return (transport instanceof Transport.Pooled own ? own : pooled(connection)).upload(endpoint, withCommonHeaders(call), body, STREAM_TIMEOUT);
+        return (transport instanceof Transport.Pooled own ? own : pooled(connection))
+                .upload(endpoint, withCommonHeaders(call), body, STREAM_TIMEOUT);
     }
 
     public Connection connection() {

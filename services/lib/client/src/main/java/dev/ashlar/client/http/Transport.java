@@ -1,11 +1,6 @@
 package dev.ashlar.client.http;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.ExecutionException;
 import java.io.FilterInputStream;
-import java.net.http.HttpTimeoutException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -14,9 +9,14 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Sends one request to one server and reads the whole answer. Threads may share it. */
 interface Transport extends AutoCloseable {
@@ -57,7 +57,8 @@ interface Transport extends AutoCloseable {
         }
 
         /** Sends a stream as the body of a call. The limit applies to each pause of the upload, and then to the response. */
-        Answer upload(URI endpoint, Call call, InputStream body, Duration limit) throws IOException, InterruptedException {
+        Answer upload(URI endpoint, Call call, InputStream body, Duration limit)
+                throws IOException, InterruptedException {
             AtomicLong readNanos = new AtomicLong(System.nanoTime());
             InputStream watched = new FilterInputStream(body) {
                 @Override
@@ -66,9 +67,12 @@ interface Transport extends AutoCloseable {
                     return in.read(into, offset, length);
                 }
             };
-            HttpRequest.Builder request = connection.request(endpoint, call.path()).method(call.method(), BodyPublishers.ofInputStream(() -> watched));
+            HttpRequest.Builder request = connection
+                    .request(endpoint, call.path())
+                    .method(call.method(), BodyPublishers.ofInputStream(() -> watched));
             call.headers().forEach(request::header);
-            CompletableFuture<HttpResponse<byte[]>> response = http.get().sendAsync(request.build(), BodyHandlers.ofByteArray());
+            CompletableFuture<HttpResponse<byte[]>> response =
+                    http.get().sendAsync(request.build(), BodyHandlers.ofByteArray());
             try {
                 while (System.nanoTime() - readNanos.get() < limit.toNanos()) {
                     try {

@@ -1,10 +1,10 @@
 package dev.ashlar.common.backup;
 
-import java.nio.ByteBuffer;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestOutputStream;
 import java.util.ArrayList;
@@ -34,7 +34,10 @@ public final class BackupWriter {
     }
 
     static byte[] start(int version) {
-        return ByteBuffer.allocate(MAGIC.length + Short.BYTES).put(MAGIC).putShort((short) version).array();
+        return ByteBuffer.allocate(MAGIC.length + Short.BYTES)
+                .put(MAGIC)
+                .putShort((short) version)
+                .array();
     }
 
     static void writeHeader(OutputStream out, int version, BackupHeader header) throws IOException {

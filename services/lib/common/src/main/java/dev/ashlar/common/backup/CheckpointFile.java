@@ -1,13 +1,12 @@
 package dev.ashlar.common.backup;
 
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.List;
 import java.io.OutputStream;
-
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 
 /**
  * Version 2 of the backup file (docs/backup-format.md): a header, then the RocksDB files and the {@link ShardManifest} of
@@ -55,7 +54,8 @@ public final class CheckpointFile {
     }
 
     /** Reads everything after the header. Only a return shows that the file is complete. */
-    public static List<ShardManifest> readShards(InputStream in, BackupHeader header, ShardFiles files) throws IOException {
+    public static List<ShardManifest> readShards(InputStream in, BackupHeader header, ShardFiles files)
+            throws IOException {
         List<ShardManifest> shards = new ArrayList<>();
         for (int shard = 0; shard < header.shards(); shard++) {
             shards.add(readShard(in, shard, files));

@@ -1,14 +1,14 @@
 package dev.ashlar.common.backup;
 
-import java.nio.ByteBuffer;
-import dev.ashlar.common.disk.DataDirectory;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Map;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
+import dev.ashlar.common.disk.DataDirectory;
 
 /**
  * Description of one shard in a {@link CheckpointFile}, which follows the shard's files.
@@ -21,7 +21,13 @@ import java.util.TreeMap;
  * @param restoreMark the start of the value of {@link #RESTORE_MARK}; empty if the shard lacks that key
  */
 public record ShardManifest(
-        int shard, int dataFormat, String rocksDb, long revision, long keys, SortedMap<String, Long> keyspaces, String restoreMark) {
+        int shard,
+        int dataFormat,
+        String rocksDb,
+        long revision,
+        long keys,
+        SortedMap<String, Long> keyspaces,
+        String restoreMark) {
     /** Key in which the restore Job keeps its state. */
     public static final String RESTORE_MARK = "ashlar/restored";
 
@@ -49,13 +55,20 @@ public record ShardManifest(
             throw frame.malformed();
         }
         ShardManifest read = frame.parse(fields -> new ShardManifest(
-                fields.getInt(), fields.getInt(), ItemCodec.text(fields), fields.getLong(), fields.getLong(), keyspaces(fields), ItemCodec.text(fields)));
+                fields.getInt(),
+                fields.getInt(),
+                ItemCodec.text(fields),
+                fields.getLong(),
+                fields.getLong(),
+                keyspaces(fields),
+                ItemCodec.text(fields)));
         if (read.shard != shard || !read.keyspaces.keySet().stream().allMatch(BackupItem::isKeyspaceName)) {
             throw frame.malformed();
         }
         if (read.dataFormat > DataDirectory.FORMAT) {
-            throw new BackupException("the checkpoint has data format " + read.dataFormat
-                    + ", but this version supports formats up to " + DataDirectory.FORMAT + ": restore it with a newer version");
+            throw new BackupException(
+                    "the checkpoint has data format " + read.dataFormat + ", but this version supports formats up to "
+                            + DataDirectory.FORMAT + ": restore it with a newer version");
         }
         return read;
     }

@@ -1,11 +1,10 @@
 package dev.ashlar.common.backup;
 
-import java.nio.ByteBuffer;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-
 
 /**
  * Reads the records of a snapshot stream, one after another into one buffer. A record is: u8 type, u32 length of the
@@ -30,7 +29,8 @@ public class SnapshotRecords {
 
     /** The CRC of a record, from that of its payload. */
     public static int crc(byte type, int length, int payloadCrc) {
-        byte[] head = ByteBuffer.allocate(1 + Integer.BYTES).put(type).putInt(length).array();
+        byte[] head =
+                ByteBuffer.allocate(1 + Integer.BYTES).put(type).putInt(length).array();
         return Crc32c.concatenated(Crc32c.of(head, head.length), payloadCrc, length);
     }
 
@@ -91,11 +91,16 @@ public class SnapshotRecords {
                 crc = extend(crc);
                 bytes += length;
             }
-            if (type != FILE_END || length != Integer.BYTES || (readsData && payload().getInt() != crc)) {
+            if (type != FILE_END
+                    || length != Integer.BYTES
+                    || (readsData && payload().getInt() != crc)) {
                 throw damaged("wrong checksum of a file");
             }
         }
-        if (type != DONE || length != 20 || payload().getInt(8) != files || payload().getLong(12) != bytes) {
+        if (type != DONE
+                || length != 20
+                || payload().getInt(8) != files
+                || payload().getLong(12) != bytes) {
             throw damaged("a shard lacks files");
         }
     }

@@ -35,7 +35,8 @@ public record HeartbeatRequest(
         RolloutTarget rollout,
         ArchiveStatus archive,
         List<String> warnings,
-        String node, String seed) {
+        String node,
+        String seed) {
     /** A heartbeat as releases before 0.6.0 send it. */
     public HeartbeatRequest(
             String name,
@@ -75,6 +76,8 @@ public record HeartbeatRequest(
                 firstNotice,
                 rollout,
                 archive,
-                List.of(), "", "");
+                List.of(),
+                "",
+                "");
     }
 }

@@ -20,7 +20,8 @@ public record HeartbeatResponse(
         long view,
         List<CoordinatorInfo> coordinators,
         List<String> problems,
-        List<String> warnings, String seed) {
+        List<String> warnings,
+        String seed) {
     /** Response without the coordinators, the problems and the warnings. */
     public HeartbeatResponse(
             boolean fenced,
@@ -40,7 +41,7 @@ public record HeartbeatResponse(
     }
 
     /** This response with the coordinators, the problems and the warnings of a view, and the state of seeding. */
-public HeartbeatResponse with(ClusterView cluster, SeedState seeding) {
+    public HeartbeatResponse with(ClusterView cluster, SeedState seeding) {
         return new HeartbeatResponse(
                 fenced,
                 mapEpoch,
@@ -51,6 +52,7 @@ public HeartbeatResponse with(ClusterView cluster, SeedState seeding) {
                 view,
                 cluster.coordinators(),
                 cluster.problems(),
-                cluster.warnings(), seeding.word());
+                cluster.warnings(),
+                seeding.word());
     }
 }

@@ -1,6 +1,5 @@
 package dev.ashlar.common.cluster;
 
-
 /** Progress of a new cluster that starts from a checkpoint (ADR 011), or of one store's seed. */
 public enum SeedState implements Word {
     /** The cluster has no shards, and accepts no seed: it does not wait for a restore, or lacks stores. */

@@ -300,7 +300,7 @@ final class Engine {
         syncing = true;
         syncBeganNanos = watch.awakeNanos();
         List<Runnable> completions = new ArrayList<>(afterNextSync);
-afterNextSync.clear();
+        afterNextSync.clear();
         for (RaftReplica group : groups.values()) {
             group.sealed(sealed).ifPresent(completions::add);
         }

@@ -110,6 +110,11 @@ final class GroupFactory {
         Optional<SnapshotMark> mark = markFor(found, state.appliedIndex());
         long head = mark.map(SnapshotMark::index).orElse(0L);
         List<LogEntry> entries = entriesAfter(id, found, head);
+        if (head < found.firstIndex() - 1 && found.initialVoters().equals(List.of(found.local()))) {
+            // A seeded group may have no entry yet, and would start empty as its only voter.
+            throw new StateDamagedException("group " + id + ": the state is at snapshot " + head
+                    + " but the log begins at index " + found.firstIndex());
+        }
         RaftStoreAdapter log = adapter(id, found.local(), found.firstIndex() - 1);
         log.restored(
                 found.voting(),

@@ -1,6 +1,5 @@
 package dev.ashlar.raft.transport;
 
-import dev.ashlar.common.backup.Crc32c;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.zip.CRC32C;
 
+import dev.ashlar.common.backup.Crc32c;
 import dev.ashlar.raft.SnapshotFiles;
 
 /** Sends the files of a snapshot as records. Blocks; buffers one chunk at a time. */
@@ -76,7 +75,7 @@ final class SnapshotSender {
                 }
             }
             int chunkCrc = Crc32c.of(chunk, count);
-crc = Crc32c.concatenated(crc, chunkCrc, count);
+            crc = Crc32c.concatenated(crc, chunkCrc, count);
             out.write(SnapshotWire.record(SnapshotWire.CHUNK, chunk, count, chunkCrc));
             sentBytes.add(count);
             left -= count;

@@ -1,7 +1,5 @@
 package dev.ashlar.raft.transport;
 
-import dev.ashlar.common.backup.BackupException;
-import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -9,6 +7,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
+import io.vertx.core.buffer.Buffer;
+
+import dev.ashlar.common.backup.BackupException;
 import dev.ashlar.raft.SnapshotFiles;
 
 /** A snapshot as one stream of bytes in the {@link SnapshotWire} format, for an archive or a backup. Both methods block. */
@@ -19,7 +20,7 @@ public final class SnapshotStream {
 
     public static void write(SnapshotFiles snapshot, OutputStream out) throws IOException {
         byte[] slice = new byte[SLICE_BYTES];
-new SnapshotSender(bytes -> copy(bytes, slice, out), new LongAdder()).send(snapshot, Optional.empty());
+        new SnapshotSender(bytes -> copy(bytes, slice, out), new LongAdder()).send(snapshot, Optional.empty());
     }
 
     private static void copy(Buffer bytes, byte[] slice, OutputStream out) throws IOException {

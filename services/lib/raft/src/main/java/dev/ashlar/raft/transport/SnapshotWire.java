@@ -1,16 +1,15 @@
 package dev.ashlar.raft.transport;
 
-import dev.ashlar.common.backup.Crc32c;
-import dev.ashlar.common.backup.SnapshotRecords;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 
 import io.vertx.core.buffer.Buffer;
+
+import dev.ashlar.common.backup.Crc32c;
+import dev.ashlar.common.backup.SnapshotRecords;
 
 /**
  * The {@linkplain SnapshotRecords records} of a snapshot stream.
@@ -68,8 +67,7 @@ final class SnapshotWire {
     }
 
     static Buffer fileEnd(int crc) {
-        return record(
-                FILE_END, ByteBuffer.allocate(4).putInt(crc).array());
+        return record(FILE_END, ByteBuffer.allocate(4).putInt(crc).array());
     }
 
     static Buffer done(long index, int files, long bytes) {

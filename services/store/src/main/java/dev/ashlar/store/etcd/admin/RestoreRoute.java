@@ -149,6 +149,7 @@ class RestoreRoute {
                     json.writeNumberField("keys", page.getKeys());
                     json.writeNumberField("expiring_keys", page.getExpiringKeys());
                     json.writeBinaryField("last_key", page.getLastKey().toByteArray());
+                    json.writeStringField("backup", page.getBackup());
                 })))
                 .onFailure(failed -> calls.fail(
                         request,

@@ -70,7 +70,11 @@ public class LocalAdministration {
         return freshness
                 .confirmed(replica, number)
                 .compose(leads -> reads.measure(
-                        replica, number, keyspace -> keyspace.countAfter(previous.getLastKey(), COUNTED_KEYS_MAX)))
+                        replica,
+                        number,
+                        keyspace -> keyspace.countAfter(previous.getLastKey(), COUNTED_KEYS_MAX).toBuilder()
+                                .setBackup(keyspace.backup())
+                                .build()))
                 .map(count -> replica.kv()
                         .keyspaces()
                         .get(number)

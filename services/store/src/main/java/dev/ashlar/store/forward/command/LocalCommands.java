@@ -1,7 +1,5 @@
 package dev.ashlar.store.forward.command;
 
-import dev.ashlar.store.membership.ClusterMap;
-import dev.ashlar.common.cluster.SeedState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,6 +17,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.cluster.SeedState;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.memory.Account;
@@ -39,6 +38,7 @@ import dev.ashlar.store.kv.command.TxnOp;
 import dev.ashlar.store.kv.command.TxnResult;
 import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.kv.row.KeyTableStatus;
+import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
@@ -50,18 +50,23 @@ public class LocalCommands {
 
     private final Vertx vertx;
     private final Replicas replicas;
-private final ClusterMap map;
+    private final ClusterMap map;
     private final RequestDeadlines deadlines;
     private final LeaderLookups lookups;
     private final Budget budget;
 
     @Inject
     LocalCommands(
-            Vertx vertx, Replicas replicas, ClusterMap map, RequestDeadlines deadlines, LeaderLookups lookups, StoreMemory memory) {
+            Vertx vertx,
+            Replicas replicas,
+            ClusterMap map,
+            RequestDeadlines deadlines,
+            LeaderLookups lookups,
+            StoreMemory memory) {
         this.budget = memory.budget();
         this.vertx = vertx;
         this.replicas = replicas;
-this.map = map;
+        this.map = map;
         this.deadlines = deadlines;
         this.lookups = lookups;
     }
@@ -97,7 +102,7 @@ this.map = map;
                     ErrorCode.NO_LEADER,
                     "the leader does not know yet that the cluster is finalized. Nothing was changed");
         }
-        if (call.command() instanceof KvCommand.Lock && replica.kv().keyTable().isClosed() && map.seeding() != SeedState.FORMED) {
+        if (call.command() instanceof KvCommand.Lock && replica.kv().keyTable().isClosed() && mayLackVoters()) {
             // A lock on the seeded store alone would be lost with its disk.
             throw KeyTableStatus.closedError();
         }
@@ -118,6 +123,11 @@ this.map = map;
                             call.keyspace(),
                             told)));
         }
+    }
+
+    private boolean mayLackVoters() {
+        return map.seeding() == SeedState.COPYING
+                || (map.seeding() == SeedState.UNKNOWN && replicas.seedState() == SeedState.STAGED);
     }
 
     /** A command cannot wait once it is in the log, so its result is estimated from the present values of the keys it reads. */

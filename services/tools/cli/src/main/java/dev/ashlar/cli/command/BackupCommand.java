@@ -1,15 +1,14 @@
 package dev.ashlar.cli.command;
 
-import dev.ashlar.backup.file.Backup;
-import dev.ashlar.backup.file.Checkpoint;
-import dev.ashlar.backup.file.CheckpointDownload;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.Backup;
+import dev.ashlar.backup.file.Checkpoint;
+import dev.ashlar.backup.file.CheckpointDownload;
 import dev.ashlar.backup.file.Download;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.file.StoredBackup;
@@ -35,7 +34,7 @@ public final class BackupCommand implements Command {
     private Session root;
     private String file;
     private boolean verify;
-private boolean isCheckpoint;
+    private boolean isCheckpoint;
     private ExcludedKeyspaces excluded;
 
     @Override
@@ -49,9 +48,11 @@ private boolean isCheckpoint;
                         "FILE",
                         "Must not exist; - is standard output, with --verify standard input. s3://BUCKET/KEY is an"
                                 + " object in S3; in s3://BUCKET/FOLDER/ the backup is named by its time.")
-                .flag("--checkpoint", "Copy the replicas' files instead of reading each key. That is faster, and so is the restore into a"
-        + " cluster that waits for it. The file also has deleted values that were not compacted yet.")
-.flag("--verify", "Check FILE, which exists; needs no cluster.")
+                .flag(
+                        "--checkpoint",
+                        "Copy the replicas' files instead of reading each key. That is faster, and so is the restore into a"
+                                + " cluster that waits for it. The file also has deleted values that were not compacted yet.")
+                .flag("--verify", "Check FILE, which exists; needs no cluster.")
                 .option(
                         ExcludedKeyspaces.OPTION,
                         "NAMES",
@@ -75,7 +76,9 @@ private boolean isCheckpoint;
         }
         isCheckpoint = given.has("--checkpoint");
         if (isCheckpoint && !excluded.isEmpty()) {
-            throw new CliException(ExitCode.USAGE, "a checkpoint has all keyspaces: leave --checkpoint or " + ExcludedKeyspaces.OPTION + " out");
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "a checkpoint has all keyspaces: leave --checkpoint or " + ExcludedKeyspaces.OPTION + " out");
         }
         Progress progress = Progress.onTerminal(root.terminal().err(), verify ? "verify" : "backup");
         try {
@@ -103,8 +106,12 @@ private boolean isCheckpoint;
                                     "etcd_keys",
                                     backup.etcdKeys() == 0 ? null : backup.etcdKeys(),
                                     "excluded_keyspaces",
-                                    lacking.isEmpty() ? null : lacking.names(), "checkpoint", backup instanceof Checkpoint ? true : null))
-                            : file + (lacking.isEmpty() ? ": complete" : ": partial") + (backup instanceof Checkpoint ? " checkpoint" : "") + ", cluster " + cluster + ", "
+                                    lacking.isEmpty() ? null : lacking.names(),
+                                    "checkpoint",
+                                    backup instanceof Checkpoint ? true : null))
+                            : file + (lacking.isEmpty() ? ": complete" : ": partial")
+                                    + (backup instanceof Checkpoint ? " checkpoint" : "") + ", cluster " + cluster
+                                    + ", "
                                     + Counted.of(shards, "shard") + ", "
                                     + Counted.of(keys, "key")
                                     + etcdKeys(backup));
@@ -195,7 +202,9 @@ private boolean isCheckpoint;
     }
 
     private Download.Source source(Progress progress) {
-        return isCheckpoint ? new CheckpointDownload(root.busyStores(), progress) : Download.logical(root.stores(), excluded, progress);
+        return isCheckpoint
+                ? new CheckpointDownload(root.busyStores(), progress)
+                : Download.logical(root.stores(), excluded, progress);
     }
 
     private void refuseIf(boolean exists) {

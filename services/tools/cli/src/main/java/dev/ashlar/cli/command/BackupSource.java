@@ -1,6 +1,5 @@
 package dev.ashlar.cli.command;
 
-import dev.ashlar.backup.file.Backup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.Backup;
 import dev.ashlar.backup.file.Download;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.file.StoredBackup;
@@ -33,9 +32,14 @@ record BackupSource(String name, Path file, Backup contents, boolean isTemporary
      *     with keys
      * @param isUsed whether a store or a conversion reads the file, and so verifies the data of a checkpoint
      */
-static BackupSource of(String argument, Optional<String> keyspace, boolean isUsed, Terminal terminal) throws IOException {
+    static BackupSource of(String argument, Optional<String> keyspace, boolean isUsed, Terminal terminal)
+            throws IOException {
         BackupSource source = isUsed && isFile(argument)
-                ? new BackupSource(argument, Path.of(argument), Backup.inspect(Path.of(argument), Progress.onTerminal(terminal.err(), "verify")), false)
+                ? new BackupSource(
+                        argument,
+                        Path.of(argument),
+                        Backup.inspect(Path.of(argument), Progress.onTerminal(terminal.err(), "verify")),
+                        false)
                 : open(argument, terminal, backup -> backup.unfitFor(keyspace));
         warn(source.name, source.contents, terminal);
         return source;
@@ -85,8 +89,7 @@ static BackupSource of(String argument, Optional<String> keyspace, boolean isUse
     }
 
     private static BackupSource choose(
-            Bucket bucket, Path copy, Terminal terminal, Function<Backup, Optional<String>> unfit)
-            throws IOException {
+            Bucket bucket, Path copy, Terminal terminal, Function<Backup, Optional<String>> unfit) throws IOException {
         List<StoredBackup> backups = bucket.list();
         String rank = "the newest backup is ";
         for (StoredBackup backup : backups) {

@@ -1,19 +1,19 @@
 package dev.ashlar.cli.command;
 
-import dev.ashlar.backup.file.Checkpoint;
-import dev.ashlar.backup.file.Conversion;
-import java.nio.file.Path;
-import dev.ashlar.backup.file.Progress;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
+import dev.ashlar.backup.file.Checkpoint;
 import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.Conversion;
 import dev.ashlar.backup.file.Extract;
+import dev.ashlar.backup.file.Progress;
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
 import dev.ashlar.cli.ExitCode;
@@ -47,7 +47,7 @@ public final class ExportCommand implements Command {
                                 + " A key with a lease gets the TTL of its lease.")
                 .flag("--exact", "With --from: only the key that is named PREFIX.")
                 .flag(StoreProgram.NATIVE, StoreProgram.NATIVE_HELP)
-.examples(
+                .examples(
                         "  ashlar export app/ > app.jsonl",
                         "  ashlar export app/ | ashlar -k team-a import -                     copy keys into a keyspace",
                         "  ashlar export app/ --context prod | ashlar import - --context staging",
@@ -120,10 +120,12 @@ public final class ExportCommand implements Command {
         Predicate<String> selected = given.has("--exact") ? prefix::equals : key -> key.startsWith(prefix);
         AtomicLong count = new AtomicLong();
         try (BackupSource source =
-                BackupSource.of(given.text("--from"), Optional.of(root.keyspace()), true, root.terminal());
-Conversion conversion = StoreProgram.conversion(root.terminal(), given)) {
+                        BackupSource.of(given.text("--from"), Optional.of(root.keyspace()), true, root.terminal());
+                Conversion conversion = StoreProgram.conversion(root.terminal(), given)) {
             Path file = source.contents() instanceof Checkpoint ? conversion.run(source.file()) : source.file();
-            Contents backup = source.contents() instanceof Contents logical ? logical : Contents.verify(file, Progress.onTerminal(err, "verify"));
+            Contents backup = source.contents() instanceof Contents logical
+                    ? logical
+                    : Contents.verify(file, Progress.onTerminal(err, "verify"));
             if (keyspace.isPresent()
                     && backup.keyspaces().stream()
                             .noneMatch(saved -> saved.name().equals(keyspace.get()))) {

@@ -1,20 +1,15 @@
 package dev.ashlar.cli.command;
 
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 import dev.ashlar.backup.job.RecoverArguments;
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.Session;
-import dev.ashlar.cli.dev.ServicePrograms;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
-import dev.ashlar.launch.Service;
 
 /**
  * {@code ashlar recover}: builds a backup from an archive, or from the disks that remain after a loss of quorum. It

@@ -1,22 +1,21 @@
 package dev.ashlar.cli.command;
 
-import dev.ashlar.backup.file.Conversion;
-import dev.ashlar.backup.restore.Restorer;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import dev.ashlar.backup.file.Conversion;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.restore.CommandLines;
 import dev.ashlar.backup.restore.Plan;
 import dev.ashlar.backup.restore.RefusedException;
 import dev.ashlar.backup.restore.Request;
 import dev.ashlar.backup.restore.Restore;
+import dev.ashlar.backup.restore.Restorer;
 import dev.ashlar.backup.restore.Step;
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
@@ -49,8 +48,8 @@ public final class RestoreCommand implements Command {
                                 + " are kept. Revisions (ETags) continue above those of the backup if the cluster is"
                                 + " finalized; otherwise they start over.",
                         "A checkpoint seeds a new cluster that waits for a restore and has the same number of shards. For any other"
-        + " use it is converted first, which needs the store's program, and twice its size in ASHLAR_SORT_DIR.",
-"A snapshot (etcdctl snapshot save) of a keyspace other than default needs no empty cluster:"
+                                + " use it is converted first, which needs the store's program, and twice its size in ASHLAR_SORT_DIR.",
+                        "A snapshot (etcdctl snapshot save) of a keyspace other than default needs no empty cluster:"
                                 + " only that keyspace must be new or deleted.",
                         "An interrupted restore keeps what it has written, and --resume writes the rest. For one key"
                                 + " or prefix see `ashlar export --from`. The default of --timeout is 60s here.")
@@ -85,7 +84,7 @@ public final class RestoreCommand implements Command {
                         "With --prefix: one of etcd's users, if the keyspace requires a login. Other users see the"
                                 + " arguments of a process, so give the password in ETCDCTL_PASSWORD.")
                 .flag(StoreProgram.NATIVE, StoreProgram.NATIVE_HELP)
-.examples(
+                .examples(
                         "  ashlar restore ashlar-2026-01-31.backup",
                         "  ashlar restore --resume ashlar-2026-01-31.backup   after an interruption",
                         "  ashlar restore s3://my-bucket/ashlar/              the newest backup with keys",
@@ -99,16 +98,26 @@ public final class RestoreCommand implements Command {
         PrintStream err = session.terminal().err();
         Optional<String> user = user(session, given);
         long timeoutMs = session.timeoutMs(TIMEOUT_MS);
-        
-        Restore.Settings settings =
-                new Restore.Settings(Duration.ofMillis(timeoutMs), Optional.of(StoreProgram.scratch(session.terminal())));
+
+        Restore.Settings settings = new Restore.Settings(
+                Duration.ofMillis(timeoutMs), Optional.of(StoreProgram.scratch(session.terminal())));
         try (BackupSource source = BackupSource.of(
-                        given.text("FILE"), Optional.of(ONLY).filter(given::has).map(given::text), !given.has("--dry-run"), session.terminal());
-Conversion conversion = StoreProgram.conversion(session.terminal(), given);
+                        given.text("FILE"),
+                        Optional.of(ONLY).filter(given::has).map(given::text),
+                        !given.has("--dry-run"),
+                        session.terminal());
+                Conversion conversion = StoreProgram.conversion(session.terminal(), given);
                 ApiClient stores = session.busyStores(timeoutMs)) {
             Request request = request(session, given, user, source.name());
             String label = given.has(ONLY) ? "" : "note: ";
-            Restorer restore = Restorer.of(stores, source.file(), source.contents(), conversion, request, settings, note -> err.println(label + note));
+            Restorer restore = Restorer.of(
+                    stores,
+                    source.file(),
+                    source.contents(),
+                    conversion,
+                    request,
+                    settings,
+                    note -> err.println(label + note));
             Plan.Steps plan = restore.plan();
             if (given.has("--dry-run")) {
                 return print(session, plan);

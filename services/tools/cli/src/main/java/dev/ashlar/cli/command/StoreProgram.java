@@ -1,17 +1,18 @@
 package dev.ashlar.cli.command;
 
-import java.util.ArrayList;
-import dev.ashlar.cli.CliException;
-import dev.ashlar.backup.file.Conversion;
-import dev.ashlar.cli.ExitCode;
-import dev.ashlar.common.syntax.Given;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Path;
-import dev.ashlar.cli.dev.ServicePrograms;
-import dev.ashlar.cli.Terminal;
 import java.util.concurrent.TimeUnit;
+
+import dev.ashlar.backup.file.Conversion;
+import dev.ashlar.cli.CliException;
+import dev.ashlar.cli.ExitCode;
+import dev.ashlar.cli.Terminal;
+import dev.ashlar.cli.dev.ServicePrograms;
+import dev.ashlar.common.syntax.Given;
 import dev.ashlar.launch.Service;
 
 /** Runs {@code recover} in the store's executable, which contains the state machine. */
@@ -25,12 +26,17 @@ final class StoreProgram {
     private StoreProgram() {}
 
     /** Returns the exit code. */
-    static int recover(Terminal terminal, Given given, List<String> arguments, ProcessBuilder.Redirect output) throws InterruptedException {
-        List<String> command = new ArrayList<>(ServicePrograms.of(terminal, given.has(NATIVE)).get(Service.STORE));
+    static int recover(Terminal terminal, Given given, List<String> arguments, ProcessBuilder.Redirect output)
+            throws InterruptedException {
+        List<String> command =
+                new ArrayList<>(ServicePrograms.of(terminal, given.has(NATIVE)).get(Service.STORE));
         command.add("recover");
         command.addAll(arguments);
         try {
-            Process store = new ProcessBuilder(command).inheritIO().redirectOutput(output).start();
+            Process store = new ProcessBuilder(command)
+                    .inheritIO()
+                    .redirectOutput(output)
+                    .start();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(store), "stop-recovery"));
             return store.waitFor();
         } catch (IOException e) {
@@ -47,7 +53,11 @@ final class StoreProgram {
         Conversion.Program program = (checkpoint, output) -> {
             int exitCode;
             try {
-                exitCode = recover(terminal, given, List.of("--from", checkpoint.toString(), output.toString()), ProcessBuilder.Redirect.DISCARD);
+                exitCode = recover(
+                        terminal,
+                        given,
+                        List.of("--from", checkpoint.toString(), output.toString()),
+                        ProcessBuilder.Redirect.DISCARD);
             } catch (CliException missing) {
                 throw new Conversion.ImpossibleException("that needs the store's program: " + missing.getMessage());
             }
