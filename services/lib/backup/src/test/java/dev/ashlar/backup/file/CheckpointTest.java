@@ -28,7 +28,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class CheckpointTest {
     /** A checkpoint of 0.6.0 with one shard, whose only file has three bytes. */
-    private static final String RELEASED = "@@";
+    private static final String RELEASED =
+            "4153484c4152424b0002430000001c0007636c7573746572000001a3185c50000005302e362e3000000001f94af854460000"
+                    + "0009ec1d05620000000000000003614300000003be1a268c0102034500000004f48e8275f130f21e440000001498d9ffcc00"
+                    + "0000000000000700000001000000000000000345000000450000000000000004000631302e342e3200000000000000090000"
+                    + "00000000000500000002000764656661756c74000000000000000500047465616d0000000000000002000059144ae15a0000"
+                    + "00110007636c7573746572000001a3185c50006c88bd95";
 
     private static final BackupHeader HEADER = new BackupHeader("cluster", 1_800_000_000_000L, "0.6.0", 1);
 

@@ -23,6 +23,10 @@ class JobClusterTest {
         List<String> named = new CopyOnWriteArrayList<>();
         HttpServer store = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
         store.createContext("/", exchange -> {
+            if (exchange.getRequestURI().getPath().equals("/v1/seed")) {
+                FakeS3.send(exchange, 200, "{\"state\":\"forming\",\"shards\":1}");
+                return;
+            }
             named.add(String.valueOf(exchange.getRequestHeaders().getFirst(ClusterHeader.NAME)));
             switch (named.size()) {
                 case 1 -> FakeS3.send(exchange, 200, "{\"cluster_id\":\"\",\"shards\":[]}");
@@ -33,8 +37,8 @@ class JobClusterTest {
         store.start();
 
         try {
-            RestoreJob.run(
-                    directory,
+            JobCommand.run(
+                    new String[] {"restore", directory.toString()},
                     Map.of(
                             "ASHLAR_STORE_URL",
                             "http://127.0.0.1:" + store.getAddress().getPort()));

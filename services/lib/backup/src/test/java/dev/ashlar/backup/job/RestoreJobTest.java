@@ -356,6 +356,6 @@ class RestoreJobTest {
 
     private int run(Path path, String waitS) {
         settings.putAll(Map.of("ASHLAR_STORE_URL", store.url(), "ASHLAR_WAIT_S", waitS));
-        return RestoreJob.run(path, settings);
+        return JobCommand.run(new String[] {"restore", path.toString()}, settings);
     }
 }

@@ -191,8 +191,10 @@ class BackupFileTest {
     @Test
     void aNewerFormatAndOtherFilesAreRefused() throws IOException {
         byte[] backup = backup(List.of());
+        backup[9] = 3;
+        assertThatThrownBy(() -> readAll(backup, new ArrayList<>())).hasMessageContaining("has format 3");
         backup[9] = 2;
-        assertThatThrownBy(() -> readAll(backup, new ArrayList<>())).hasMessageContaining("has format 2");
+        assertThatThrownBy(() -> readAll(backup, new ArrayList<>())).hasMessageContaining("is a checkpoint");
         assertThatThrownBy(() -> readAll("{}".getBytes(StandardCharsets.UTF_8), new ArrayList<>()))
                 .hasMessage("this is not a backup");
     }

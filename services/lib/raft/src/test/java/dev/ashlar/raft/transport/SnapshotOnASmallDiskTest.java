@@ -114,7 +114,7 @@ class SnapshotOnASmallDiskTest {
             crc.update(data);
             stream.appendBuffer(SnapshotWire.record(SnapshotWire.CHUNK, data));
         }
-        return stream.appendBuffer(SnapshotWire.fileEnd(crc))
+        return stream.appendBuffer(SnapshotWire.fileEnd((int) crc.getValue()))
                 .appendBuffer(SnapshotWire.done(7, 1, CHUNK_BYTES * CHUNKS));
     }
 }
