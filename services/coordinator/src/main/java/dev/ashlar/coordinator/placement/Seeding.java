@@ -16,7 +16,8 @@ import dev.ashlar.coordinator.state.Presence;
 import dev.ashlar.coordinator.state.ShardRecord;
 
 /**
- * Decisions for a new cluster that starts from a checkpoint (ADR 011). The coordinators' log has only ordinary commands.
+ * Decisions for a new cluster that starts from a checkpoint (ADR 011). The coordinators' log has only ordinary
+ * commands.
  *
  * <ol>
  *   <li>A cluster that awaits a restore places no shard until a store reports a seed, or that none will come.
@@ -28,7 +29,10 @@ import dev.ashlar.coordinator.state.ShardRecord;
  * @param reports the seeds of the stores whose heartbeats are fresh
  */
 public record Seeding(boolean awaitsRestore, Map<StoreId, SeedState> reports) {
-    /** The first placement, in place of the one that {@link InitialPlacement} has decided; empty while the cluster waits. */
+    /**
+     * The first placement, in place of the one that {@link InitialPlacement} has decided; empty while the cluster
+     * waits.
+     */
     public Optional<ClusterCommand> placement(ClusterCommand.PlaceShards ordinary) {
         Optional<StoreId> seeded = reports.keySet().stream()
                 .filter(store -> reports.get(store) == SeedState.STAGED)

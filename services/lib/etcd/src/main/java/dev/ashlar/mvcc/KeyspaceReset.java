@@ -11,8 +11,8 @@ import dev.ashlar.etcd.proto.KeyVersion;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
 
 /**
- * Turns a keyspace of a checkpoint into one whose restore lacks only its last row. The {@link KeyspaceRestorer} then opens
- * it. For rows that have no Raft log yet.
+ * Turns a keyspace of a checkpoint into one whose restore lacks only its last row. The {@link KeyspaceRestorer} then
+ * opens it. For rows that have no Raft log yet.
  */
 public final class KeyspaceReset {
     private final Table.Changing table;

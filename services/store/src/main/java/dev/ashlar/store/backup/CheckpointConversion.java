@@ -14,7 +14,10 @@ import dev.ashlar.common.disk.FileTree;
 import dev.ashlar.raft.transport.SnapshotStream;
 import dev.ashlar.store.kv.KvStateMachine;
 
-/** Converts a checkpoint into a logical backup with the same header. It needs disk space for one shard beside the result. */
+/**
+ * Converts a checkpoint into a logical backup with the same header. It needs disk space for one shard beside the
+ * result.
+ */
 public final class CheckpointConversion {
     private CheckpointConversion() {}
 

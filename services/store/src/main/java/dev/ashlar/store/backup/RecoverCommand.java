@@ -25,8 +25,8 @@ import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.common.error.ApiException;
 
 /**
- * The store's program with the argument {@code recover}: makes a backup from disks, an archive or a checkpoint, and ends without a
- * server. So the image that is on every node is all that a recovery needs.
+ * The store's program with the argument {@code recover}: makes a backup from disks, an archive or a checkpoint, and
+ * ends without a server. So the image that is on every node is all that a recovery needs.
  */
 public final class RecoverCommand {
     static final String WORD = "recover";

@@ -38,8 +38,8 @@ import dev.ashlar.store.replica.Replicas;
 import dev.ashlar.store.replica.Seed;
 
 /**
- * {@code /v1/seed}: the start of a new cluster from a checkpoint (ADR 011). {@code GET} reports the progress, {@code PUT} has
- * the file as its body and stages it on this store, and {@code DELETE} lets the cluster form empty.
+ * {@code /v1/seed}: the start of a new cluster from a checkpoint (ADR 011). {@code GET} reports the progress,
+ * {@code PUT} has the file as its body and stages it on this store, and {@code DELETE} lets the cluster form empty.
  */
 @Singleton
 public class SeedRoute {

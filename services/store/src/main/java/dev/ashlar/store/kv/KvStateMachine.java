@@ -138,7 +138,10 @@ public final class KvStateMachine extends KeyspaceStateMachine {
         T apply(Table.Changing rows) throws IOException;
     }
 
-    /** Changes and writes rows outside of the log, for the {@link SeedReset}. No entry may follow before {@link #reload}. */
+    /**
+     * Changes and writes rows outside of the log, for the {@link SeedReset}. No entry may follow before
+     * {@link #reload}.
+     */
     <T> T edit(Edit<T> edit) throws IOException {
         T result = edit.apply(rows());
         write();

@@ -32,8 +32,8 @@ import dev.ashlar.store.kv.row.Rows;
 import dev.ashlar.store.kv.row.ShardCounters;
 
 /**
- * Turns a shard of a checkpoint into the first state of a new cluster, as a logical restore would leave it just before it
- * opens the keys (ADR 011). It writes only rows of data format 4, before any log exists, and in bounded steps.
+ * Turns a shard of a checkpoint into the first state of a new cluster, as a logical restore would leave it just before
+ * it opens the keys (ADR 011). It writes only rows of data format 4, before any log exists, and in bounded steps.
  */
 public final class SeedReset {
     private static final int STEP_ROWS = 2_000;

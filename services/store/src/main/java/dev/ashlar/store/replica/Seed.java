@@ -16,9 +16,9 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
- * The seed of a new cluster on this store's disk (ADR 011): {@code seed/shard-N} for each shard, and {@code seed/state}, which
- * is written last. It lies outside {@code shards/}, where a state without a log would count as a replica whose log was
- * lost. Thread-safe; all methods but {@link #state} may block.
+ * The seed of a new cluster on this store's disk (ADR 011): {@code seed/shard-N} for each shard, and
+ * {@code seed/state}, which is written last. It lies outside {@code shards/}, where a state without a log would count
+ * as a replica whose log was lost. Thread-safe; all methods but {@link #state} may block.
  */
 public final class Seed {
     private static final String STATE = "state";

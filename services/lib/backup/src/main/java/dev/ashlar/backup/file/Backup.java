@@ -28,7 +28,9 @@ public sealed interface Backup permits Contents, Checkpoint {
         }
     }
 
-    /** As {@link #verify}, but skips the data of a checkpoint, which a store or a conversion verifies before any use. */
+    /**
+     * As {@link #verify}, but skips the data of a checkpoint, which a store or a conversion verifies before any use.
+     */
     static Backup inspect(Path file, Progress progress) throws IOException {
         boolean isCheckpoint = false;
         if (Files.isRegularFile(file)) {
@@ -59,8 +61,8 @@ public sealed interface Backup permits Contents, Checkpoint {
     }
 
     /**
-     * Why this backup must not take the place of an older one, as a predicate such as "has no keys"; empty if it may. The
-     * cluster that replaces a lost one is often backed up before it has been restored.
+     * Why this backup must not take the place of an older one, as a predicate such as "has no keys"; empty if it may.
+     * The cluster that replaces a lost one is often backed up before it has been restored.
      */
     default Optional<String> shortcoming() {
         if (restoreMark()

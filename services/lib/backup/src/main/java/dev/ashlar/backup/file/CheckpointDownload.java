@@ -31,9 +31,9 @@ import dev.ashlar.common.backup.ShardManifest;
 import dev.ashlar.common.backup.SnapshotRecords;
 
 /**
- * Downloads a checkpoint shard by shard, and verifies it while it arrives. Each shard comes from a replica itself: from a
- * healthy follower if there is one, so that the leader's disk is spared. The client's endpoints come last, for a client that
- * cannot reach the stores' own addresses.
+ * Downloads a checkpoint shard by shard, and verifies it while it arrives. Each shard comes from a replica itself: from
+ * a healthy follower if there is one, so that the leader's disk is spared. The client's endpoints come last, for a
+ * client that cannot reach the stores' own addresses.
  */
 public final class CheckpointDownload implements Download.Source {
     /** A store flushes its state before the first byte, and counts its keys before the manifest. */

@@ -10,8 +10,8 @@ import java.util.Optional;
 import dev.ashlar.common.disk.FileTree;
 
 /**
- * Converts a checkpoint into a logical backup, in a temporary directory that {@link #close} deletes. Only the store's program
- * can read a checkpoint's rows.
+ * Converts a checkpoint into a logical backup, in a temporary directory that {@link #close} deletes. Only the store's
+ * program can read a checkpoint's rows.
  */
 public final class Conversion implements AutoCloseable {
     /** The store's conversion. */

@@ -32,8 +32,9 @@ import dev.ashlar.common.cluster.SeedState;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
- * The restore of a checkpoint (ADR 011). A cluster that waits for it is seeded: one store gets the file, the coordinators add
- * the other replicas, and this class opens the keys. For any other use, the file is converted for a {@link Restore}.
+ * The restore of a checkpoint (ADR 011). A cluster that waits for it is seeded: one store gets the file, the
+ * coordinators add the other replicas, and this class opens the keys. For any other use, the file is converted for a
+ * {@link Restore}.
  */
 final class CheckpointRestore implements Restorer {
     private static final long POLL_MS = 100;

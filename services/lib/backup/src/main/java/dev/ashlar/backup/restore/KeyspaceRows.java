@@ -94,7 +94,9 @@ final class KeyspaceRows {
         }
     }
 
-    /** The ID of the keyspace's last restore. Empty without one, and from a cluster before 0.6.0 or not yet finalized. */
+    /**
+     * The ID of the keyspace's last restore. Empty without one, and from a cluster before 0.6.0 or not yet finalized.
+     */
     String restoreId() throws InterruptedException {
         Answer response = send(RestoreId.NONE + "&count=true", List.of(), Optional.empty());
         return Set.of(400, 404, 409).contains(response.status())

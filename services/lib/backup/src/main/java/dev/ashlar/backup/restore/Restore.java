@@ -109,7 +109,10 @@ public final class Restore implements Restorer {
         Plan plan() throws IOException, InterruptedException;
     }
 
-    /** Plans until there are steps. A Job also waits for a new cluster, which accepts keyspaces once it has finalized itself. */
+    /**
+     * Plans until there are steps. A Job also waits for a new cluster, which accepts keyspaces once it has finalized
+     * itself.
+     */
     static Plan.Steps awaitPlan(Planning planning, Request request, Settings settings, Consumer<String> notes)
             throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + settings.timeout().toNanos();

@@ -11,7 +11,9 @@ import dev.ashlar.backup.file.Checkpoint;
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.common.cluster.SeedState;
 
-/** The decisions of a restore from a checkpoint, as a pure function of the backup, the request and the cluster's state. */
+/**
+ * The decisions of a restore from a checkpoint, as a pure function of the backup, the request and the cluster's state.
+ */
 final class SeedPlanner {
 
     /** What a cluster with shards has of this checkpoint. */

@@ -56,7 +56,10 @@ interface Transport extends AutoCloseable {
             return http.get().send(request(endpoint, call, limit), headers -> new BodyStream(limit));
         }
 
-        /** Sends a stream as the body of a call. The limit applies to each pause of the upload, and then to the response. */
+        /**
+         * Sends a stream as the body of a call. The limit applies to each pause of the upload, and then to the
+         * response.
+         */
         Answer upload(URI endpoint, Call call, InputStream body, Duration limit)
                 throws IOException, InterruptedException {
             AtomicLong readNanos = new AtomicLong(System.nanoTime());

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Version 2 of the backup file (docs/backup-format.md): a header, then the RocksDB files and the {@link ShardManifest} of
- * each shard, then an end.
+ * Version 2 of the backup file (docs/backup-format.md): a header, then the RocksDB files and the {@link ShardManifest}
+ * of each shard, then an end.
  */
 public final class CheckpointFile {
     public static final int FORMAT_VERSION = 2;

@@ -156,7 +156,10 @@ public final class SharedLog implements AutoCloseable {
         }
     }
 
-    /** Writes a new group whose only voter begins at a snapshot. It is one record, so a crash cannot lose the mark alone. */
+    /**
+     * Writes a new group whose only voter begins at a snapshot. It is one record, so a crash cannot lose the mark
+     * alone.
+     */
     public StoredGroup writeSeededGroup(int group, Member local, long index) {
         if (groups.containsKey(group)) {
             throw new IllegalStateException("the log already has group " + group);

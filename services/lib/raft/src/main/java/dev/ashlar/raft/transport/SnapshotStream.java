@@ -12,7 +12,9 @@ import io.vertx.core.buffer.Buffer;
 import dev.ashlar.common.backup.BackupException;
 import dev.ashlar.raft.SnapshotFiles;
 
-/** A snapshot as one stream of bytes in the {@link SnapshotWire} format, for an archive or a backup. Both methods block. */
+/**
+ * A snapshot as one stream of bytes in the {@link SnapshotWire} format, for an archive or a backup. Both methods block.
+ */
 public final class SnapshotStream {
     private static final int SLICE_BYTES = 64 << 10;
 

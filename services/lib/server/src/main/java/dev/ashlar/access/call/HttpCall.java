@@ -10,11 +10,11 @@ import static dev.ashlar.access.call.HttpCall.AdmissionClass.SHORT_UNLESS_STREAM
 import static dev.ashlar.access.call.HttpCall.AdmissionClass.SHORT_UNLESS_WAITING;
 
 /**
- * The calls of the store's HTTP API: methods, path, permission, metric, admission class, and whether the call exists in a
- * keyspace. Routes, access rules, metrics and admission control are derived from these rows.
+ * The calls of the store's HTTP API: methods, path, permission, metric, admission class, and whether the call exists in
+ * a keyspace. Routes, access rules, metrics and admission control are derived from these rows.
  *
- * <p>The first matching path decides, so a specific path precedes a general one, and frequent calls come first. Rows with the
- * same path have the same admission class and keyspace column; see {@link CallPath}.
+ * <p>The first matching path decides, so a specific path precedes a general one, and frequent calls come first. Rows
+ * with the same path have the same admission class and keyspace column; see {@link CallPath}.
  */
 public enum HttpCall {
     GET_KEY("GET HEAD", "/v1/kv/{key}", Needs.READ_KEY, Kind.GET, SHORT_UNLESS_WAITING, InKeyspace.ALSO),
@@ -66,13 +66,18 @@ public enum HttpCall {
         /** A grant for the query's parameter {@code prefix} or {@code key}. */
         READ_PREFIX,
         WRITE_PREFIX,
-        /** Any valid token. The handler checks the keys in the body, the rights on a lease, or what the token may list. */
+        /**
+         * Any valid token. The handler checks the keys in the body, the rights on a lease, or what the token may list.
+         */
         ANY_TOKEN,
         ADMIN,
         PEER
     }
 
-    /** How admission control treats a request. A short request holds a slot of the concurrency limit until its response ends. */
+    /**
+     * How admission control treats a request. A short request holds a slot of the concurrency limit until its response
+     * ends.
+     */
     public enum AdmissionClass {
         SHORT,
         /** Short, unless the parameter {@code wait} makes the request a long poll. */
