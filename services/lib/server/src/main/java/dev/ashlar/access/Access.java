@@ -160,7 +160,7 @@ public final class Access implements AutoCloseable {
         return on ? tokens().find(text) : Optional.of(Token.ANYONE);
     }
 
-    /** The login throttle, for ports whose requests do not pass through the HTTP {@link #filter}. */
+    /** Returns the rate limiter for failed logins, for ports whose requests bypass the HTTP {@link #filter}. */
     public Authenticator authenticator() {
         return authenticator;
     }
@@ -170,7 +170,7 @@ public final class Access implements AutoCloseable {
         return tokens().named(name);
     }
 
-    /** The tokens that clients can present; none if this process requires none. */
+    /** The tokens that clients can present; empty if authentication is off. */
     public List<Token> clientTokens() {
         return on ? tokens().ofClients() : List.of();
     }

@@ -68,7 +68,7 @@ public class AccessRoute {
         return admission.limits().of(Keyspaces.DEFAULT);
     }
 
-    /** See {@link AccessFilter#passesAgain}. */
+    /** Whether the token cached on a connection already authorizes a request. See {@link AccessFilter#passesAgain}. */
     public boolean passesAgain(Channel channel, Optional<String> authorization, Permission need) {
         return filter.passesAgain(channel, authorization, need);
     }
@@ -91,14 +91,15 @@ public class AccessRoute {
     }
 
     /**
-     * The access rules of {@link HttpCall}. Any other request needs an administrator. Keys and prefixes are decoded as
-     * the routes decode them, so that the checked key is the served key.
+     * Builds the authorization rules from the endpoints in {@link HttpCall}. A request to any other endpoint needs an
+     * administrator's token. Keys and prefixes are decoded as the routes decode them, so that the key that is
+     * authorized is the key that is served.
      */
     static RuleTable rules() {
         RuleTable.Builder rules = RuleTable.of(AccessRoute::key, AccessRoute::prefix);
         for (HttpCall call : HttpCall.values()) {
             String methods = String.join(" ", call.methods());
-            // A rule ends at its first parameter, and covers every path below it.
+            // Cut the path template after its first parameter, which in a rule matches the whole rest of the path.
             String path = call.path().replaceFirst("}.*", "}");
             rules = switch (call.needs()) {
                 case READ_KEY -> rules.readKey(methods, path);
@@ -107,7 +108,7 @@ public class AccessRoute {
                 case WRITE_PREFIX -> rules.writeRange(methods, path);
                 case ANY_TOKEN -> rules.anyToken(methods, path);
                 case ADMIN -> rules.admin(methods, path);
-                // The filter itself reserves /internal/ for peers.
+                // No rule is needed: the access filter always requires the peer token below /internal/.
                 case PEER -> rules;
             };
         }

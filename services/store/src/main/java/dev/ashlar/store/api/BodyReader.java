@@ -37,7 +37,10 @@ import dev.ashlar.common.memory.Resource;
  * <p>Runs on the event loop of the request.
  */
 public final class BodyReader {
-    /** Copies of a value in memory: the body and its command. Other bodies have a parsed form as a third copy. */
+    /**
+     * Number of copies of a put's value in memory: one in the request body, and one in the Raft command. Other request
+     * bodies need a third copy for their parsed form.
+     */
     private static final int VALUE_COPIES = 2;
 
     private static final int BODY_COPIES = 3;
@@ -51,7 +54,10 @@ public final class BodyReader {
 
     private static final long PACE_MS = 500;
 
-    /** A body counts as stalled until it has grown by 1/512, so that a trickle of bytes cannot hold much memory. */
+    /**
+     * An upload counts as making progress only when the received body has grown by more than 1/512. Otherwise a client
+     * could keep a large memory reservation by sending a trickle of bytes.
+     */
     private static final int PROGRESS_DIVISOR = 512;
 
     private static final long NO_TIMER = -1;
@@ -69,7 +75,7 @@ public final class BodyReader {
         new Reading(request, valueBytesMax, "the value", VALUE_COPIES, whole, refused).start();
     }
 
-    /** Reads a body that has its own size limit. */
+    /** Reads a request body of at most {@code bytesMax} bytes, and calls at most one of the two callbacks. */
     void read(HttpServerRequest request, int bytesMax, Consumer<byte[]> whole, Consumer<ApiException> refused) {
         new Reading(request, bytesMax, "the body", BODY_COPIES, whole, refused).start();
     }
@@ -88,7 +94,7 @@ public final class BodyReader {
         }
     }
 
-    /** The Content-Length; 0 without one. */
+    /** Returns the request's {@code Content-Length}, or 0 if that header is absent. */
     private static long lengthOf(HttpServerRequest request) {
         String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
         try {

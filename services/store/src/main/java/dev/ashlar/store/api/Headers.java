@@ -21,8 +21,8 @@ public final class Headers {
     /** Response header with the ID of the key's lease. */
     public static final CharSequence LEASE = HttpHeaders.createOptimized("Ashlar-Lease");
     /**
-     * Response header of a page of keys that another store has requested: the shard's clock, by which the keys expire,
-     * in milliseconds.
+     * Response header with the shard's clock in milliseconds, against which key expiry is measured. Sent with a page of
+     * scan results that another store has requested.
      */
     public static final CharSequence SHARD_TIME_MS = HttpHeaders.createOptimized("Ashlar-Shard-Time-Ms");
     /** Request header that names the store that forwarded the request. Such a request is not forwarded again. */

@@ -37,7 +37,7 @@ public final class JsonText {
         return out.append('\n').toString();
     }
 
-    /** Fields without the braces of an object, to be added to the body of an error response. */
+    /** Returns JSON fields without the enclosing braces, for insertion into the body of an error response. */
     public static String members(Content fields) {
         StringBuilder out = new StringBuilder();
         appendObject(out, fields);
@@ -53,7 +53,8 @@ public final class JsonText {
     }
 
     /**
-     * Appends any number of values, with nothing between them. The generator buffers its text until a flush or the end.
+     * Appends JSON values to {@code out}, without separators. The text reaches {@code out} only when {@code values}
+     * flushes the generator or returns.
      */
     public static void append(StringBuilder out, Content values) {
         try (JsonGenerator json = FACTORY.createGenerator(new BuilderWriter(out))) {
@@ -70,8 +71,8 @@ public final class JsonText {
     }
 
     /**
-     * The JSON escapes that the responses of every release use. U+2028 and U+2029 are escaped because some clients
-     * split lines at them.
+     * The character escapes of JSON responses, which stay the same across releases. U+2028 and U+2029 are escaped
+     * because some clients treat them as line breaks.
      */
     private static final class Escapes extends CharacterEscapes {
         private static final SerializableString LINE_SEPARATOR = new SerializedString("\\u2028");

@@ -6,7 +6,10 @@ import dev.ashlar.etcd.call.Backend;
 
 /** Finds keyspaces by name. Both APIs use this directory, so a keyspace has one rate limit and one memory share. */
 public interface KeyspaceDirectory {
-    /** A keyspace's number and its backend, which has the keyspace's limits and change feed at this store. */
+    /**
+     * A keyspace's numeric ID, and the backend that serves its requests at this store. The backend holds the keyspace's
+     * limits and its change feed.
+     */
     record Entry(int number, Backend backend) {}
 
     /**

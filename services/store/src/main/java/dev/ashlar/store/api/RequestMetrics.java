@@ -77,7 +77,10 @@ public class RequestMetrics {
                 .toArray(MethodMeters[]::new);
     }
 
-    /** Creates the meters of a method. The caller keeps them, so that recording needs no lookup. */
+    /**
+     * Creates the request counters and latency timers of one API method. The caller keeps the result, so that recording
+     * a request needs no registry lookup.
+     */
     public MethodMeters of(String api, String method, Kind kind) {
         return new MethodMeters(
                 Tags.of("api", api, "method", method, "kind", kind.name().toLowerCase(Locale.ROOT)), kind);
@@ -104,7 +107,10 @@ public class RequestMetrics {
             this.reads = kind == Kind.GET || kind == Kind.SCAN;
         }
 
-        /** Creates the counters now: Prometheus computes no rate from the first sample of a series. */
+        /**
+         * Registers the counters of all outcomes with the value 0. Otherwise Prometheus's {@code rate()} would miss the
+         * first requests of each series, for lack of an earlier sample.
+         */
         public MethodMeters startAtZero() {
             Arrays.stream(Outcome.values()).forEach(this::counter);
             timer(Outcome.OK);

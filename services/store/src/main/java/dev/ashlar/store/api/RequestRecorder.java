@@ -64,9 +64,9 @@ class RequestRecorder {
     }
 
     /**
-     * Whether a request comes from a peer or from the archiver, which makes the continuous backup. Both get errors
-     * while they search for a leader, and those must not count as failures of the cluster. Valid only once the access
-     * filter has seen the request. A refused request is always a client's.
+     * Whether a request comes from a peer or from the archiver, the process that makes the continuous backup. Both get
+     * errors while they search for a leader, and these errors must not count as failures of the cluster. A request that
+     * was refused with 401 or 403 counts as a client's, so call this only after the access filter has run.
      */
     private static boolean isInternal(HttpServerRequest request, String path) {
         int status = request.response().getStatusCode();
@@ -76,13 +76,17 @@ class RequestRecorder {
     }
 
     /**
-     * A path that the router normalizes to another route, such as {@code /v1/archive/../txn}, is not the archiver's.
+     * Whether a path is one of the continuous backup's endpoints below {@code /v1/archive}. False for a path that the
+     * router normalizes to another route, such as {@code /v1/archive/../txn}.
      */
     private static boolean isOfArchiver(String path) {
         return path.startsWith("/v1/archive") && ARCHIVER.matcher(path).matches();
     }
 
-    /** Also logs a request whose client disconnects before the response: a write may have been applied all the same. */
+    /**
+     * Arranges for a request to be written to the access log, even if its client disconnects before the response: a
+     * write may have been applied all the same.
+     */
     private void log(RoutingContext routing, String path, long startNanos) {
         HttpServerRequest request = routing.request();
         AccessLog.Request logged = new AccessLog.Request(
@@ -113,7 +117,10 @@ class RequestRecorder {
         });
     }
 
-    /** The parameter {@code prefix}. No other parameter is logged, since an unknown one might hold a secret. */
+    /**
+     * Returns the query parameter {@code prefix} for the access log. No other parameter is logged, since an unknown
+     * parameter might hold a secret.
+     */
     private static KeySpan prefix(HttpServerRequest request) {
         try {
             String prefix = QueryString.find(request.query(), "prefix");

@@ -21,8 +21,9 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.membership.Membership;
 
 /**
- * Makes {@code quarkus-rest} resources respond as the Vert.x routes do. Their requests pass the
- * {@link RequestRecorder}, the access filter and admission control like all others.
+ * Gives {@code quarkus-rest} resources the same response headers and error format as the Vert.x routes. Like all
+ * requests, those to a resource first pass through metrics and access logging ({@link RequestRecorder}), the access
+ * filter and admission control.
  */
 @Singleton
 public class Resources {
@@ -38,7 +39,8 @@ public class Resources {
     }
 
     /**
-     * Registers the path of a resource. Other methods get 405 with {@code Allow}, which Quarkus omits. A client that
+     * Registers a route that runs before the REST resource of an endpoint. It refuses unsupported HTTP methods with 405
+     * and the {@code Allow} header, which Quarkus would omit. It also overrides {@code Accept}, so that a client that
      * prefers another media type gets JSON instead of an empty 406.
      */
     public void allow(Router router, HttpCall call) {
@@ -48,7 +50,7 @@ public class Resources {
             calls.guarded(request, () -> {
                 RouteSupport.checkMethod(request, path, path.template());
                 if (request.path().contains(";")) {
-                    // The framework would take "a;b" for the name "a" with a matrix parameter.
+                    // Quarkus would parse the path segment "a;b" as the name "a" with a matrix parameter "b".
                     throw new ApiException(ErrorCode.INVALID_ARGUMENT, "this path cannot contain ';'");
                 }
                 request.headers().set(HttpHeaders.ACCEPT, Headers.JSON);

@@ -46,7 +46,11 @@ public class RouteSupport {
         this.bodies = bodies;
     }
 
-    /** Registers the only call of a path. The handler gets the path's parameter {@code name}, or null without one. */
+    /**
+     * Registers one handler for the path of an API endpoint. The handler serves every HTTP method that {@link HttpCall}
+     * lists for that path; other methods get 405. It receives the request and the value of the path parameter
+     * {@code name}, which is null if the path has no such parameter.
+     */
     public void on(Router router, HttpCall call, BiConsumer<HttpServerRequest, String> handler) {
         CallPath path = CallPath.of(call);
         router.route(path.route()).order(ORDER).handler(routing -> {
@@ -59,7 +63,8 @@ public class RouteSupport {
     }
 
     /**
-     * Sets {@code Allow} and throws {@code method_not_allowed} unless the path has a call with the request's method.
+     * Sets the {@code Allow} header and throws {@code method_not_allowed} if the path does not support the request's
+     * HTTP method.
      *
      * @param subject names the path in the message
      */

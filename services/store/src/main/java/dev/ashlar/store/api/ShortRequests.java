@@ -13,8 +13,9 @@ import dev.ashlar.common.query.Durations;
 import dev.ashlar.common.query.QueryString;
 
 /**
- * Decides whether a request is short: expected to end soon, so that it holds a slot of a concurrency limit and its
- * latency adjusts that limit. The store and the keyspaces both use this definition.
+ * Decides whether a request is "short", that is, expected to end soon. Only short requests count towards a concurrency
+ * limit, and their latency adjusts that limit. The store's admission control and that of each keyspace both use this
+ * definition.
  */
 public final class ShortRequests {
     private ShortRequests() {}
@@ -31,22 +32,26 @@ public final class ShortRequests {
     }
 
     /**
-     * Whether a request is short and names no keyspace. A request in a keyspace is admitted once its keyspace is found.
+     * Whether a request is expected to end soon, and its path names no keyspace. A request to a keyspace passes
+     * admission control later, once the keyspace has been looked up.
      */
     static boolean isShortWithoutKeyspace(HttpServerRequest request, String path) {
         return isShortWithoutKeyspace(
                 request.method(), path, request.query(), request.getHeader(HttpHeaders.CONTENT_TYPE));
     }
 
-    /** Whether a request is short and names no keyspace. The query and the content type may be null. */
+    /**
+     * Whether a request is expected to end soon, and its path names no keyspace. The query and the content type may be
+     * null.
+     */
     static boolean isShortWithoutKeyspace(HttpMethod method, String path, String query, String contentType) {
         CallPath call = CallPath.nearest(path);
         return call.inKeyspace() != InKeyspace.ONLY && isShort(call.admission(), method, query, contentType);
     }
 
-    /** Whether the parameter {@code wait}, decoded as the route decodes it, is above zero. */
+    /** Whether the query asks for a long poll: its parameter {@code wait}, decoded as the route does, is above zero. */
     private static boolean waits(String query) {
-        // Most queries have neither the word nor an escape that could hide it, and need no parsing.
+        // Fast path: a query without "wait" and without percent-encoding cannot contain that parameter.
         if (query == null || (query.indexOf('%') < 0 && !query.contains("wait"))) {
             return false;
         }
@@ -54,7 +59,7 @@ public final class ShortRequests {
             String wait = QueryString.find(query, "wait");
             return !wait.isEmpty() && Durations.parseMs("parameter 'wait'", wait, 0, Limits.WAIT_MS_MAX) > 0;
         } catch (ApiException invalid) {
-            // The route refuses the request at once.
+            // An invalid query is no long poll: the route will refuse the request at once.
             return false;
         }
     }

@@ -29,7 +29,7 @@ import dev.ashlar.store.keyspace.ApplyTimes;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.replica.Replicas;
 
-/** Admission control of this store: the concurrency limits that both ports share, and their metrics. */
+/** Admission control of this store: the concurrency limits that the HTTP and etcd APIs share, and their metrics. */
 @Singleton
 public class StoreAdmission {
     private final Supplier<Optional<VisibleKeyspaces>> local;
@@ -47,7 +47,7 @@ public class StoreAdmission {
         ConnectionGuard.countIn(memory.budget());
     }
 
-    /** @param local the keyspaces in this store's replica; empty without a replica */
+    /** @param local supplies the keyspaces in this store's replica of shard 0; empty if it has no such replica */
     StoreAdmission(Budget budget, long targetNanos, Supplier<Optional<VisibleKeyspaces>> local) {
         this.local = local;
         this.limits = new ConcurrencyLimits(budget, targetNanos, this::isDelayedByOthers);

@@ -11,9 +11,9 @@ import dev.ashlar.store.membership.ReadyState;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * Turns final refusals into a 503 while the store is starting, since clients retry a 503 but not a 409. A new cluster
- * has the oldest data format until its shards are placed, and lacks its declared keyspaces until the leader creates
- * them. Thread-safe.
+ * Replaces errors that clients do not retry, such as 409, with a retryable 503 while the store is starting. Such errors
+ * may be temporary then: a new cluster has the oldest data format until its shards are placed, and lacks the keyspaces
+ * declared in its configuration until the leader creates them. Thread-safe.
  */
 @Singleton
 public class StoreStart {
@@ -35,7 +35,7 @@ public class StoreStart {
         return readiness.waitingFor().isEmpty() && !map.state().map().isEmpty();
     }
 
-    /** Whether the store still waits for the keyspaces that were declared at its start. */
+    /** Whether this store is still waiting for the keyspaces declared in its configuration to be created. */
     public boolean awaitsKeyspaces() {
         return awaitsKeyspaces;
     }
@@ -45,7 +45,7 @@ public class StoreStart {
     }
 
     /**
-     * Throws an {@link ApiException} unless the cluster is finalized at a data format.
+     * Throws an {@link ApiException} unless the cluster has been upgraded to at least the given data format.
      *
      * @param refusal the message for a cluster that is known to have an older format
      */
@@ -56,7 +56,10 @@ public class StoreStart {
         }
     }
 
-    /** Throws a 503 unless the cluster is known to be below a data format. To be called before a final refusal. */
+    /**
+     * Throws a retryable 503 unless this store is sure that the cluster's data format is older than {@code format}.
+     * Call it before refusing a request for needing that format, since clients do not retry such a refusal.
+     */
     public void confirmBelowFormat(int format) {
         if (!hasCaughtUp()) {
             throw starting();

@@ -71,7 +71,10 @@ public final class ProblemAnswer {
         send(request, problem, "");
     }
 
-    /** Sends an error response with extra JSON fields. {@code members} has them without braces, and may be empty. */
+    /**
+     * Sends an error response whose JSON body has extra fields. {@code members} is the JSON text of those fields,
+     * without enclosing braces, and may be empty.
+     */
     public static void send(HttpServerRequest request, ApiException problem, String members) {
         HttpServerResponse response = request.response();
         if (response.ended() || response.closed()) {

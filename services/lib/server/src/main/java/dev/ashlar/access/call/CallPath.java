@@ -10,8 +10,9 @@ import dev.ashlar.access.call.HttpCall.AdmissionClass;
 import dev.ashlar.access.call.HttpCall.InKeyspace;
 
 /**
- * The rows of {@link HttpCall} that share a path, and the lookup of a request's path among them. All paths here are
- * without a keyspace, and a parameter matches any text, slashes included. Immutable; a lookup allocates nothing.
+ * A path template of the HTTP API, with the methods and properties of all {@link HttpCall} endpoints that share it.
+ * Templates omit the {@code /keyspaces/NAME} part of a request to a keyspace, and a path parameter matches any text,
+ * slashes included. Immutable; looking up a request's path allocates nothing.
  */
 public final class CallPath {
     private static final CallPath UNKNOWN = new CallPath("", List.of());
@@ -44,7 +45,7 @@ public final class CallPath {
         this.inKeyspace = calls.isEmpty() ? InKeyspace.NO : calls.getFirst().inKeyspace();
     }
 
-    /** All paths, in the order of the table. */
+    /** All path templates of the API, in the order in which {@link HttpCall} declares them. */
     public static List<CallPath> all() {
         return List.of(ALL);
     }
@@ -57,8 +58,8 @@ public final class CallPath {
     }
 
     /**
-     * The entry for a request's path. An unknown path gets an entry without methods, which has the admission class
-     * {@code LONG} and exists in no keyspace.
+     * Returns the path template that matches a request's path. For an unknown path, returns a placeholder that allows
+     * no HTTP method, is outside the concurrency limit, and is not available in keyspaces.
      */
     public static CallPath at(String path) {
         for (CallPath known : ALL) {
@@ -72,8 +73,8 @@ public final class CallPath {
     }
 
     /**
-     * As {@link #at}, but an unknown path gets the entry that it begins with, since the router also serves
-     * {@code /v1/txn/}.
+     * Like {@link #at}, but if no template matches, returns the first template that is a prefix of the path. The router
+     * also serves variants such as {@code /v1/txn/}, with a trailing slash.
      */
     public static CallPath nearest(String path) {
         CallPath exact = at(path);
@@ -89,8 +90,8 @@ public final class CallPath {
     }
 
     /**
-     * The label under which the metrics count a request. An unsupported method gets the label of the path's calls if
-     * they all have the same, and {@code OTHER} otherwise.
+     * Returns the metrics label {@code kind} of a request. If the path does not support the HTTP method, the result is
+     * the label that all its supported methods share, or {@code OTHER} if their labels differ.
      */
     public static Kind kind(String method, String path) {
         CallPath known = at(path);

@@ -10,8 +10,9 @@ import static dev.ashlar.access.call.HttpCall.AdmissionClass.SHORT_UNLESS_STREAM
 import static dev.ashlar.access.call.HttpCall.AdmissionClass.SHORT_UNLESS_WAITING;
 
 /**
- * The calls of the store's HTTP API: methods, path, permission, metric, admission class, and whether the call exists in
- * a keyspace. Routes, access rules, metrics and admission control are derived from these rows.
+ * The endpoints ("calls") of the store's HTTP API, one constant each: HTTP methods, path, required permission, metrics
+ * label, admission class, and availability in keyspaces. Routes, access rules, metrics and admission control are
+ * derived from this table.
  *
  * <p>The first matching path decides, so a specific path precedes a general one, and frequent calls come first. Rows
  * with the same path have the same admission class and keyspace column; see {@link CallPath}.
@@ -21,9 +22,9 @@ public enum HttpCall {
     PUT_KEY("PUT", "/v1/kv/{key}", Needs.WRITE_KEY, Kind.PUT, SHORT_UNLESS_WAITING, InKeyspace.ALSO),
     DELETE_KEY("DELETE", "/v1/kv/{key}", Needs.WRITE_KEY, Kind.DELETE, SHORT_UNLESS_WAITING, InKeyspace.ALSO),
 
-    /** A message of forwarded commands counts as one request. */
+    /** A batch of commands that another store forwards to the leader. Admission control counts it as one request. */
     FORWARDED_COMMANDS("POST", "/internal/{shard}/commands", Needs.PEER, Kind.OTHER, SHORT, InKeyspace.NO),
-    /** All other calls between processes. Their routes declare their own paths. */
+    /** All other endpoints for requests between the cluster's processes. Their routes declare the exact paths. */
     INTERNAL("GET HEAD POST PUT DELETE", "/internal/{call}", Needs.PEER, Kind.OTHER, LONG, InKeyspace.NO),
 
     SCAN("GET HEAD", "/v1/kv", Needs.READ_PREFIX, Kind.SCAN, LONG, InKeyspace.ALSO),
@@ -60,14 +61,15 @@ public enum HttpCall {
 
     /** The permission that the access filter requires. In a keyspace, the token's grants for that keyspace count. */
     public enum Needs {
-        /** A grant for the key or lock at the end of the path. */
+        /** Requires read access to the key or lock that is named at the end of the path. */
         READ_KEY,
         WRITE_KEY,
-        /** A grant for the query's parameter {@code prefix} or {@code key}. */
+        /** Requires read access to the keys that the query parameter {@code prefix} or {@code key} selects. */
         READ_PREFIX,
         WRITE_PREFIX,
         /**
-         * Any valid token. The handler checks the keys in the body, the rights on a lease, or what the token may list.
+         * Requires any valid token. The handler then checks the token's rights itself: to the keys in the request body,
+         * to a lease, or to the items of a listing.
          */
         ANY_TOKEN,
         ADMIN,
@@ -80,28 +82,28 @@ public enum HttpCall {
      */
     public enum AdmissionClass {
         SHORT,
-        /** Short, unless the parameter {@code wait} makes the request a long poll. */
+        /** Counts towards the concurrency limit, unless the query parameter {@code wait} asks for a long poll. */
         SHORT_UNLESS_WAITING,
-        /** Short, unless the body is a stream of JSON lines. */
+        /** Counts towards the concurrency limit, unless the request body is a stream of JSON lines. */
         SHORT_UNLESS_STREAMED,
         /** Outside the concurrency limit. The handler has limits of its own. */
         LONG,
-        /** As {@link #LONG}, but refused while no memory is left for a large response. */
+        /** Outside the concurrency limit, but refused while no memory is left for a large response. */
         LARGE,
-        /** Outside all limits of the keyspace, so that other requests cannot make a lease expire. */
+        /** A lease renewal. Exempt from the keyspace's limits, so that other requests cannot make a lease expire. */
         RENEWAL
     }
 
-    /** Whether a call exists below {@code /v1/keyspaces/{name}}. */
+    /** Whether an endpoint is available within a keyspace, that is, below {@code /v1/keyspaces/{name}}. */
     public enum InKeyspace {
         NO,
-        /** In every keyspace, and at the call's own path. */
+        /** Available in every keyspace, and also at the path without a keyspace. */
         ALSO,
-        /** In every keyspace. At the call's own path, the error says that a keyspace is needed. */
+        /** Available only in keyspaces. A request to the path without a keyspace gets an error that says so. */
         ONLY,
-        /** In the keyspace {@code default} of a cluster with one shard, and at the call's own path. */
+        /** Available at the path without a keyspace, and in the keyspace {@code default} of a one-shard cluster. */
         KEY_TABLE,
-        /** In no keyspace, and the error says why. */
+        /** Not available in keyspaces. A request in a keyspace gets an error that explains why. */
         REFUSED
     }
 
@@ -112,7 +114,7 @@ public enum HttpCall {
     private final AdmissionClass admission;
     private final InKeyspace inKeyspace;
 
-    /** An administrative call. */
+    /** Declares an administrative endpoint, which is outside the concurrency limit and not available in keyspaces. */
     HttpCall(String methods, String path, Needs needs) {
         this(methods, path, needs, Kind.OTHER, LONG, InKeyspace.NO);
     }

@@ -17,8 +17,8 @@ public enum Kind {
     OTHER;
 
     /**
-     * Whether the latency of these requests indicates the store's load. That of locks and watches does not, since they
-     * wait for other clients.
+     * Whether the latency of this kind of request indicates the store's load. False for locks and watches, which wait
+     * for other clients, and for {@code OTHER}.
      */
     public boolean countsAsLoad() {
         return this != LOCK && this != WATCH && this != OTHER;

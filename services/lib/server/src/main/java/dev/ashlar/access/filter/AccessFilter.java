@@ -181,7 +181,7 @@ public final class AccessFilter {
             } else if (peersShowCertificates && isInternal(path) && !hasClientCertificate(request)) {
                 throw forbidden(PEER);
             } else {
-                // Without tokens, only the headers that browsers add can identify a cross-origin request.
+                // Authentication is off, so refuse cross-origin writes from browsers, to prevent request forgery.
                 origins.check(request);
             }
             routing.next();

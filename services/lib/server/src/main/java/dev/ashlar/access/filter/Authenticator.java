@@ -43,8 +43,8 @@ public final class Authenticator {
     }
 
     /**
-     * Refuses a login from an address that has failed too often, unless the address has succeeded with the same
-     * credential.
+     * Refuses a login from a client address with too many failed logins, unless the same credential has been accepted
+     * from that address before.
      *
      * @param credential an identifier of the credential, such as a token name; never the secret
      * @throws ApiException {@code too_many_requests}

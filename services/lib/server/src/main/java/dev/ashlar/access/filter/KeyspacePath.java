@@ -17,13 +17,13 @@ import dev.ashlar.access.call.HttpCall.InKeyspace;
 public record KeyspacePath(String keyspace, String plain) {
     public static final String PREFIX = "/v1/keyspaces/";
 
-    /** The segments that may follow the name of a keyspace, such as {@code kv}. */
+    /** The path segments that may follow the name of a keyspace, such as {@code kv}. */
     private static final Set<String> CALLS = CallPath.all().stream()
             .filter(path -> path.inKeyspace() != InKeyspace.NO)
             .map(path -> path.template().split("/", -1)[2])
             .collect(Collectors.toUnmodifiableSet());
 
-    /** Parses a request path. Returns empty if the path is null or is not that of a call within a keyspace. */
+    /** Parses a request path. Returns empty if the path is null or does not address an endpoint within a keyspace. */
     public static Optional<KeyspacePath> of(String path) {
         int slash = path != null && path.startsWith(PREFIX) ? path.indexOf('/', PREFIX.length()) : -1;
         if (slash < 0) {
@@ -36,7 +36,7 @@ public record KeyspacePath(String keyspace, String plain) {
     }
 
     /**
-     * Removes {@code /keyspaces/NAME} from the path of a call within a keyspace. Other paths are returned unchanged.
+     * Removes {@code /keyspaces/NAME} from the path of an endpoint within a keyspace. Returns other paths unchanged.
      */
     public static String plain(String path) {
         return of(path).map(KeyspacePath::plain).orElse(path);

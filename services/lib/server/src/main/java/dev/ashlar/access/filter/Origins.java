@@ -129,7 +129,8 @@ public final class Origins {
         if (!site.isEmpty()) {
             return site.equals("same-origin") || site.equals("none");
         }
-        // Guard against DNS rebinding. Browsers send Sec-Fetch-Site only over HTTPS and to localhost.
+        // Browsers send Sec-Fetch-Site only over HTTPS and to localhost, so compare Origin with Host instead. To
+        // prevent DNS rebinding, a request over a loopback connection must also name a loopback host.
         return isOwn(origin, authority) && (!isLocal || isLocal(HostAndPort.parseAuthority(authority, -1)));
     }
 

@@ -64,7 +64,7 @@ public sealed interface Permission {
         }
     }
 
-    /** Requires at least one grant that applies in the keyspace. */
+    /** Requires a token that has at least one read or write grant in the named keyspace. */
     record Keyspace(String name) implements Permission {
         @Override
         public boolean isMetBy(Token token) {

@@ -40,7 +40,10 @@ final class ConnectionBudget {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionBudget.class);
     private static final long MEASURE_EVERY_NANOS = 1_000_000_000L;
 
-    /** Scales the interval between counts of the open file descriptors, since counting many of them is expensive. */
+    /**
+     * Minimum interval between two counts of the open file descriptors, per open descriptor. Counting many descriptors
+     * is expensive, so it then happens less often.
+     */
     private static final long PAUSE_NANOS_PER_DESCRIPTOR = 200_000;
 
     private static final long LOG_EVERY_NANOS = 60_000_000_000L;

@@ -51,8 +51,9 @@ final class ConnectionCost extends ChannelDuplexHandler {
     private boolean isInRequest;
     private boolean isRefused;
     /**
-     * Whether the last request appeared to come from a peer or a health probe, which may exceed the budget. Connections
-     * in an overflow pool are assumed to be peers until their first request.
+     * Whether the last request appeared to come from a peer or a health probe, whose connections may exceed the memory
+     * budget. A connection that was admitted beyond the budget, to an overflow pool, is assumed to be a peer's until
+     * its first request.
      */
     private boolean mayBePeer;
 
@@ -90,7 +91,8 @@ final class ConnectionCost extends ChannelDuplexHandler {
         } else {
             refuse();
         }
-        // Only the Raft port requires client certificates. Its few connections must not be closed for lack of memory.
+        // Track buffered TLS input except on the Raft port, the only port that requires client certificates. The few
+        // Raft connections must not be closed for lack of memory.
         if (!tls.engine().getNeedClientAuth()) {
             tls.setCumulator(records);
         }
@@ -141,7 +143,8 @@ final class ConnectionCost extends ChannelDuplexHandler {
             refuse();
         }
         headBytes += more;
-        // Internal requests and health probes are exempt from REQUEST_BYTES: they are few, and must get through.
+        // Internal requests and health probes are not charged REQUEST_BYTES of heap: they are few, and must be served
+        // even when memory is short.
         if (!isInRequest && !isInternal) {
             isInRequest = true;
             grow(REQUEST_BYTES);
@@ -181,7 +184,10 @@ final class ConnectionCost extends ChannelDuplexHandler {
         BudgetedAccepts.abort(channel);
     }
 
-    /** Observer of the buffer in which a decoder waits for the rest of a TLS record or a line. Netty does not expose it. */
+    /**
+     * Measures the buffer in which a Netty decoder keeps an incomplete TLS record or HTTP line. Netty does not expose
+     * the size of that buffer.
+     */
     private static final class PartialInput implements ByteToMessageDecoder.Cumulator {
         private ByteBuf buffer;
 

@@ -220,7 +220,9 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
                         return;
                     }
                     if (tls != null) {
-                        // Vert.x adds the decoder after the handshake, and the same read may bring the first request.
+                        // Vert.x adds the HTTP decoder only after the TLS handshake, and the read that ends the
+                        // handshake may also carry the first request. So look for the decoder again when the first
+                        // decrypted bytes arrive.
                         context.pipeline()
                                 .addAfter(context.pipeline().context(tls).name(), null, new FirstPlaintext());
                     }
@@ -235,8 +237,9 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
                     progress.headSinceNanos = System.nanoTime() | 1; // never 0, which means unset
                 }
                 if (!progress.watching && bytes - part.readableBytes() < HTTP2_PREFACE_BYTES) {
-                    // Copy the bytes out of pooled memory, as UnpooledBodies does later. A port that detects HTTP/2
-                    // adds its decoder during this read, before that handler is installed.
+                    // Copy the first bytes out of pooled memory, so that they cannot leak. UnpooledBodies does this for
+                    // later reads, but is not installed yet: a port that detects HTTP/2 adds its HTTP decoder only
+                    // during this read.
                     ByteBuf copy = Unpooled.copiedBuffer(part);
                     part.release();
                     context.fireChannelRead(copy);

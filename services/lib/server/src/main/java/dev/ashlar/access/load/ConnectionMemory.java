@@ -177,8 +177,8 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
         if (unsent == null) {
             progressNanos = now;
             unsent = account.empty(Resource.RESPONSE_BYTES);
-            // Close from this handler's context, which skips the Vert.x and TLS handlers. They would first wait for the
-            // client to read.
+            // Close from this handler's context, which skips the Vert.x and TLS handlers. Those handlers would first
+            // wait for the stalled client to read the unsent bytes.
             unsent.evictWhenStalled(context::close);
         } else if (left < unsentBytes || buffer.current() != sending) {
             progressNanos = now;

@@ -45,7 +45,9 @@ import org.slf4j.LoggerFactory;
  * <p>One thread scans; any thread may query the result.
  */
 final class DeadClients {
-    /** Consecutive scans without a response after which a client is dead. */
+    /**
+     * Number of consecutive scans of the kernel's socket table in which a client must be unresponsive to count as dead.
+     */
     private static final int SCANS = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadClients.class);
@@ -66,7 +68,8 @@ final class DeadClients {
     private record Socket(int localPort, InetSocketAddress remote) {}
 
     /**
-     * A run of scans in which a socket was unresponsive, with its unacknowledged attempts at the first and last scan.
+     * The number of consecutive scans that found a socket unresponsive, and the socket's count of unacknowledged
+     * retransmissions and probes at the first and at the latest of those scans.
      */
     private record Silence(int firstAttempts, int attempts, int scans) {}
 

@@ -73,7 +73,7 @@ public final class PeerRules {
         }
     }
 
-    /** The check of peers' advertised addresses, which the Raft port also uses. */
+    /** Returns the check that tells peers from the processes of a cloned cluster. The Raft port uses it too. */
     public Senders senders() {
         return senders;
     }
@@ -161,8 +161,9 @@ public final class PeerRules {
     }
 
     /**
-     * Confirms or rejects an address that was kept after a DNS failure, by the cluster id in a response. A proxy's
-     * response proves neither, since the right peer may be restarting behind it.
+     * Checks a cached IP address that is still in use because DNS failed. A response with this cluster's id confirms
+     * the address, and a refusal by another cluster rejects it. A proxy's response does neither, since the right peer
+     * may be restarting behind the proxy.
      */
     private void checkFallback(String host, InetAddress address, HttpClientResponse response) {
         if (Responses.isOfOtherCluster(response.headers())) {

@@ -20,8 +20,8 @@ public final class Responses {
     private Responses() {}
 
     /**
-     * Whether a response is an error with neither a header nor an error code of Ashlar. Every release sends one of the
-     * two.
+     * Whether an error response comes from a proxy: it has neither an Ashlar header nor an Ashlar error code in its
+     * body. The error responses of every Ashlar release have at least one of the two.
      */
     public static boolean isProxyError(int status, MultiMap headers, Buffer body) {
         return isUnmarkedError(status, headers) && !hasErrorCode(headers, body);
@@ -69,8 +69,8 @@ public final class Responses {
     }
 
     private static boolean hasErrorCode(MultiMap headers, Buffer body) {
-        // A response to HEAD has a Content-Length but no body to check. Trusting it is safe, since HEAD changes
-        // nothing.
+        // A response to HEAD has a Content-Length but no body, so its media type alone must identify it as Ashlar's.
+        // Mistaking a proxy's response for Ashlar's is harmless here, since HEAD changes nothing.
         String length = headers.get(HttpHeaders.CONTENT_LENGTH);
         boolean isOfHead = body.length() == 0 && length != null && !length.equals("0");
         return isProblem(headers) && (isOfHead || body.toString().contains(ProblemAnswer.TYPE));
