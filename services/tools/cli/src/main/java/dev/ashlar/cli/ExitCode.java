@@ -14,9 +14,9 @@ public enum ExitCode {
     REFUSED(3),
     /** No server responded, or there is no leader. The outcome of a write may be unknown; the message says if it is. */
     UNREACHABLE(4),
-    /** The user's command exists but cannot be executed. Shells use the same code. */
+    /** The child command that the user asked to run exists but cannot be executed. Shells use the same code. */
     NOT_EXECUTABLE(126),
-    /** The user's command was not found. Shells use the same code. */
+    /** The child command that the user asked to run was not found. Shells use the same code. */
     NO_COMMAND(127);
 
     private final int number;

@@ -22,7 +22,7 @@ public final class Main {
         } catch (CliException notText) {
             exit = report(terminal, notText);
         } catch (RuntimeException | Error fault) {
-            // The JVM would exit with 1, which scripts would read as "not found".
+            // On an uncaught exception the JVM would exit with 1, which scripts would read as "key not found".
             fault.printStackTrace(terminal.err());
             exit = report(terminal, new CliException(ExitCode.REFUSED, "this is a bug in ashlar: " + fault));
         }

@@ -80,7 +80,7 @@ final class PipeReader {
             CIntPointer output = StackValue.get(2 * Integer.BYTES);
             output.write(0, STANDARD_OUTPUT);
             output.write(1, 0);
-            // Both supported architectures are little-endian.
+            // revents is the upper half of the second int, since both supported architectures are little-endian.
             return poll(output, 1, 0) > 0 ? output.read(1) >>> Short.SIZE : 0;
         }
 

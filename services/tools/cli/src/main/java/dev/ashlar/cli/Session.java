@@ -41,7 +41,10 @@ public final class Session {
     private final OutputFormat output;
     private final long timeoutMs;
     private final Optional<String> keyspace;
-    /** The selected context. It is loaded lazily, so that {@code ashlar context} can repair an invalid selection. */
+    /**
+     * The saved connection settings in use. Loaded lazily, so that {@code ashlar context} still runs when the selected
+     * context is invalid.
+     */
     private Context context;
 
     /** Reads the global options. For {@code usesKeyspace}, see {@link Command#usesKeyspace}. */
@@ -61,8 +64,8 @@ public final class Session {
     }
 
     /**
-     * Returns the selected context, or none if an endpoint was given explicitly: that endpoint must not receive another
-     * cluster's token.
+     * Returns the selected context (a cluster's saved connection settings), or {@link Context#NONE} if an endpoint was
+     * given explicitly: that endpoint must not receive another cluster's token.
      */
     private Context context() {
         if (context == null) {
@@ -214,7 +217,11 @@ public final class Session {
         return new EventStream(connection(endpoints()), path);
     }
 
-    /** Creates a client for the selected cluster's coordinators. {@code named} is {@code --coordinator}, or null. */
+    /**
+     * Creates a client for the selected cluster's coordinators.
+     *
+     * @param named the value of {@code --coordinator}, or null if that option is absent
+     */
     public ApiClient coordinators(String named) throws InterruptedException {
         if (named != null) {
             return coordinatorsAt(named);
@@ -236,8 +243,9 @@ public final class Session {
         if (isOfCoordinator(cluster)) {
             return asked;
         }
-        // Advertised addresses often work only inside the cluster, so prefer ASHLAR_COORDINATOR if it is the same
-        // cluster. Never fall back to the default address: anybody could listen there and receive the token.
+        // The coordinators' advertised addresses often work only inside the cluster, so prefer ASHLAR_COORDINATOR if it
+        // points to the same cluster. Never fall back to the default address: anybody could listen there and receive
+        // the token.
         if (!variable.isEmpty() && context().endpoint().isEmpty()) {
             ApiClient near = coordinatorsAt(variable);
             if (isOf(cluster, near)) {
@@ -247,7 +255,9 @@ public final class Session {
         return coordinatorsAt(addresses(cluster));
     }
 
-    /** Whether this cluster view came from a coordinator, as when the endpoint is a port forwarded to one. */
+    /**
+     * Whether a coordinator, not a store, returned this cluster status, as when the endpoint is a coordinator's port.
+     */
     private static boolean isOfCoordinator(ClusterView cluster) {
         return !cluster.source().isEmpty()
                 && cluster.coordinators().stream()

@@ -46,7 +46,7 @@ final class Training {
     private static void serve(ServerSocket server) {
         while (true) {
             try (Socket socket = server.accept()) {
-                // These requests are small enough to arrive in one read.
+                // One read consumes the whole HTTP request, since the training commands send only small requests.
                 int unused = socket.getInputStream().read(new byte[1 << 13]);
                 socket.getOutputStream().write(RESPONSE);
             } catch (IOException ended) {

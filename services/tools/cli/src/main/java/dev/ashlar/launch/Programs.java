@@ -31,7 +31,8 @@ public record Programs(Path home) {
         if (!given.isEmpty()) {
             return new Programs(Path.of(given).toAbsolutePath());
         }
-        // The OS resolves symbolic links, so a link to a release's ashlar finds the release. On a JVM this is `java`.
+        // The OS reports the executable's path with symbolic links resolved, so a link to a release's ashlar finds that
+        // release. On a JVM, the path is that of `java`.
         Path running = Path.of(ProcessHandle.current().info().command().orElse("ashlar"));
         return find(running.toAbsolutePath(), Path.of("").toAbsolutePath());
     }

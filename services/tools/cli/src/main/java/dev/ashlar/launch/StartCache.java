@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 /**
  * The ahead-of-time cache of the JVM for one service (JEP 483), which {@link StartCacheRecorder} makes after a build.
  *
- * <p>A cache works only with the JVM's own class loader. The runnable jar starts another one, so a process with a cache gets
- * the parts of that jar as its class path. A JVM ignores a cache that another JVM has made.
+ * <p>A cache works only with the JVM's built-in class loader. Quarkus's runnable jar installs its own class loader, so
+ * a process with a cache is started with an explicit class path instead of {@code -jar}. A JVM ignores a cache that a
+ * different JVM build has made.
  *
  * @param jar the runnable jar of the service
  */

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A piece of syntax whose meaning depends on the program that reads the file.
+ * Syntax in an imported file that different parsers interpret differently, and that therefore causes a warning.
  *
  * @param note the warning to report through {@link Items#noteKey}
  */

@@ -12,7 +12,9 @@ final class Assignments {
     private final Items items;
     private final Map<String, Assigned> byName;
 
-    /** Collects assignments in {@code byName}, an empty map whose iteration order becomes the order of the items. */
+    /**
+     * Collects assignments in {@code byName}, an empty map whose iteration order determines the order of the import.
+     */
     Assignments(Items items, Map<String, Assigned> byName) {
         this.items = items;
         this.byName = byName;

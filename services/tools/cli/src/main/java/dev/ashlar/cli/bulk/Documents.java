@@ -6,8 +6,8 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Splits a stream into JSON documents without reading it as a whole: lines, the items of a list, or the {@code kvs} of
- * {@code etcdctl get -w json}. One thread; memory: one document.
+ * Splits a stream into JSON documents: its lines, the elements of an array, or the {@code kvs} of {@code etcdctl get -w
+ * json}. Holds only one document in memory at a time. Not thread-safe.
  */
 final class Documents {
     /** The top-level structure of the input: JSON lines, a JSON array, or etcdctl's output. */
@@ -29,7 +29,7 @@ final class Documents {
     private boolean ended;
     /** The field {@code count} of etcd's response. */
     private String count = "0";
-    /** Whether the top level has fields that etcd's response does not have. */
+    /** Whether the input's top-level JSON object has fields that etcd's range response does not have. */
     private boolean hasForeignFields;
 
     /** Detects the format and reads up to the first document. The stream must support {@code mark}. */
@@ -197,7 +197,10 @@ final class Documents {
         }
     }
 
-    /** Reads fields of etcd's response. Returns true at the start of the list {@code kvs}, false at the end. */
+    /**
+     * Reads the top-level fields of etcdctl's JSON output. Returns true on reaching the array {@code kvs}, and false on
+     * reaching the end of the object.
+     */
     private boolean etcdFields() throws IOException {
         for (int first = nonBlank(); first != '}'; first = nonBlank()) {
             String name = new String(value(first == ',' ? nonBlank() : first), StandardCharsets.UTF_8);

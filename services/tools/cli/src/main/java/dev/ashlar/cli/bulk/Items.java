@@ -15,8 +15,9 @@ import dev.ashlar.cli.output.ValuePreview;
 import dev.ashlar.common.Limits;
 
 /**
- * The items of one pass over an {@link ImportSource}. Every format reports here, so all get the same prefix and the
- * same checks. Valid items go to the sink and are not kept.
+ * Validates and counts the keys and values during one read of an {@link ImportSource}. The parsers of all formats pass
+ * their items to this class, so all get the same key prefix and checks. Valid items are forwarded to an
+ * {@link ImportSource.Sink} and are not kept.
  */
 public final class Items {
     private static final int ERRORS_MAX = 20;
@@ -85,8 +86,10 @@ public final class Items {
     }
 
     /**
-     * Validates an item and passes it to the sink. {@code fields} are additional fields for {@code POST /v1/batch}; an
-     * {@code op} among them replaces {@code put}.
+     * Validates an item and forwards it to the {@link ImportSource.Sink}.
+     *
+     * @param fields additional JSON fields for {@code POST /v1/batch}; a field {@code op} overrides the default
+     *     operation, {@code put}
      */
     void put(String place, String key, byte[] value, Map<String, Object> fields) throws InterruptedException {
         String whole = prefix + key;

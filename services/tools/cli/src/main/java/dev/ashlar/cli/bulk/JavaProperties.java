@@ -34,7 +34,7 @@ final class JavaProperties {
     static void read(String text, Items items) throws IOException, InterruptedException {
         Assignments assignments = new Assignments(items, new TreeMap<>());
         String[] lines = text.split("\n", -1);
-        // The parser reports neither lines nor duplicates, so it gets one entry at a time.
+        // Properties.load reports neither line numbers nor duplicate keys, so parse one entry at a time.
         for (int read = 0; read < lines.length; ) {
             StringBuilder entry = new StringBuilder(lines[read++]);
             int line = read;
@@ -53,7 +53,8 @@ final class JavaProperties {
                 }
             }
         }
-        // Java also takes a blank as the separator, so any text would pass, such as the error of a failed download.
+        // Java also accepts a space between key and value, so any text would parse as properties, even the error page
+        // of a failed download.
         if (!assignments.isEmpty() && !SEPARATOR.matcher(text).find()) {
             throw new IOException("it is not a .properties file: no line has = or :");
         }

@@ -150,7 +150,7 @@ final class JsonExport {
         }
         byte[] value = base64(key, "value", item.path("value"));
         if (value != null && !item.has("op") && ValuePreview.text(value) == null) {
-            // A short word is often valid base64, and would silently be stored as other bytes.
+            // Reject a value that decodes to binary data: it is probably a plain word that happens to be valid base64.
             reject(key, "`value` is base64, and this one does not decode to text. " + PLAIN_TEXT);
         } else if (value != null) {
             items.put(documents.place(), key, value, fields);
@@ -194,7 +194,8 @@ final class JsonExport {
     /** Decodes a base64 field. If it is invalid, rejects the item and returns null. */
     private byte[] base64(String key, String field, JsonValue text) {
         if (!text.isText() && !text.isNull() && !text.equals(JsonValue.NOTHING)) {
-            // An object would be stored as an empty value, and 8080 or true would pass for base64.
+            // Without this check, a JSON object would be stored as an empty value, and 8080 or true would be decoded as
+            // base64.
             reject(key, "`" + field + "` must be a JSON string in base64. " + PLAIN_TEXT);
             return null;
         }

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/** A node of a YAML or JSON document. Scalars are the text that was typed, and aliases share their node. */
+/**
+ * A node of a YAML or JSON document. Scalars keep their source text, without type conversion. A YAML alias refers to
+ * the same node object as its anchor.
+ */
 sealed interface Tree {
     /** Maximum nesting of mappings and sequences. */
     int DEPTH_MAX = 64;
@@ -18,7 +21,7 @@ sealed interface Tree {
 
     /** A YAML mapping or JSON object, with its entries in document order. */
     record Mapping(int line, Map<String, Tree> entries) implements Tree {
-        /** Adds an entry. A repeated name is refused, since programs disagree on whether the two are merged. */
+        /** Adds an entry. Throws on a duplicate name, since parsers disagree on whether to merge duplicate entries. */
         void add(int nameLine, String name, Tree value) throws IOException {
             if (entries.putIfAbsent(name, value) != null) {
                 throw new IOException(

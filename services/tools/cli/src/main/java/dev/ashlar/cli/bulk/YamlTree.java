@@ -32,7 +32,9 @@ final class YamlTree {
     /** Maximum input size, as in SnakeYAML's default. Parsing time grows with the square of a scalar's length. */
     private static final int CHARS_MAX = 3 << 20;
 
-    /** Limit on the entries that YAML merge keys ({@code <<}) may copy. Plain aliases share their node instead. */
+    /**
+     * Limit on the entries that YAML merge keys ({@code <<}) may copy. Ordinary aliases copy nothing and do not count.
+     */
     private static final int MERGED_ENTRIES_MAX = 1_000_000;
 
     private static final Pattern KNOWN_TAG =
@@ -60,7 +62,7 @@ final class YamlTree {
         }
         Matcher oddSpace = ODD_SEPARATOR.matcher(text);
         if (oddSpace.find()) {
-            // YAML would parse the name and its value as a single string.
+            // With a non-breaking space after the colon, YAML would parse "name: value" as a single string.
             throw new IOException("line " + TextFile.lineAt(text, oddSpace.start())
                     + " has a non-breaking space after its colon; use an ordinary space");
         }

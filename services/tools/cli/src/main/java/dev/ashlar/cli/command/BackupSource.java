@@ -29,8 +29,9 @@ record BackupSource(String name, Path file, Backup contents, boolean isTemporary
      * Opens and verifies a backup.
      *
      * @param argument a file, {@code -}, {@code s3://BUCKET/KEY}, or {@code s3://BUCKET/FOLDER/} for the newest backup
-     *     with keys
-     * @param isUsed whether a store or a conversion reads the file, and so verifies the data of a checkpoint
+     *     that contains keys
+     * @param isUsed whether the file is then restored or converted. Both verify the data of a RocksDB checkpoint, so
+     *     this method skips that check for a local file
      */
     static BackupSource of(String argument, Optional<String> keyspace, boolean isUsed, Terminal terminal)
             throws IOException {
@@ -45,12 +46,12 @@ record BackupSource(String name, Path file, Backup contents, boolean isTemporary
         return source;
     }
 
-    /** As {@link #of}, but a folder stands for its newest backup, with or without keys. */
+    /** Like {@link #of}, but for an S3 folder it opens the newest backup even if that contains no keys. */
     static BackupSource newest(String argument, Terminal terminal) throws IOException {
         return open(argument, terminal, _ -> Optional.empty());
     }
 
-    /** Prints warnings for a partial backup, and for one that the backup and restore Jobs would reject. */
+    /** Warns if a backup omits keyspaces, has no keys, or comes from a partly restored cluster. */
     static void warn(String name, Backup backup, Terminal terminal) {
         backup.omission().ifPresent(what -> terminal.err().println("warning: the backup " + name + " " + what));
         backup.shortcoming().ifPresent(why -> terminal.err()

@@ -12,8 +12,8 @@ import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
 /**
- * {@code ashlar bench}: closed-loop load against the cluster that the other commands talk to. Its options are the load
- * generator's.
+ * {@code ashlar bench}: runs a closed-loop benchmark against the selected cluster. It accepts the options of the load
+ * generator, {@link LoadRun}.
  */
 public final class BenchCommand implements Command {
     @Override

@@ -53,7 +53,7 @@ final class CommandUnderLock {
             try {
                 Runtime.getRuntime().removeShutdownHook(atEnd);
             } catch (IllegalStateException ending) {
-                // The JVM is shutting down, so the hook is already running.
+                // The JVM is shutting down, so the shutdown hook is already running and cannot be removed.
             }
         }
     }

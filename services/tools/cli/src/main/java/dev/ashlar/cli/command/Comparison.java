@@ -13,8 +13,8 @@ import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.JsonValue;
 
 /**
- * Compares the keys of an import with the cluster, for {@code diff}, {@code import --dry-run} and
- * {@code import --prune}. Memory: the keys and previews of the input, and one page of the cluster.
+ * Compares the keys of an import with the cluster, for {@code diff}, {@code import --dry-run} and {@code import
+ * --prune}. Holds in memory the input's keys with a hash and preview of each value, and one page of the cluster's keys.
  */
 final class Comparison {
     /** How a key of the cluster relates to the input. */

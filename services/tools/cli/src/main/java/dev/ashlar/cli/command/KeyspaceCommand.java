@@ -69,7 +69,10 @@ public final class KeyspaceCommand implements Command {
         return ExitCode.OK.number();
     }
 
-    /** Creates or updates a keyspace. The API sets the quota and the rate together, so an omitted one is read first. */
+    /**
+     * Creates or updates a keyspace. The API sets the storage quota and the rate limit together, so the current value
+     * is fetched for a limit that the user omits.
+     */
     private static void create(Session session, String name, Given given) throws InterruptedException {
         Map<String, String> query = new TreeMap<>();
         if (given.has("--quota")) {

@@ -171,7 +171,8 @@ public final class LockCommand implements Command {
             return;
         }
         Answer response = root.stores().send(new LockRequests(name, who, ttl).release());
-        // If an earlier attempt got no response and the lock is now free, that attempt released it.
+        // If an earlier attempt of this release request got no response, it may have released the lock already, so the
+        // failure of the retry is not an error.
         if (!response.ok() && !response.perhapsDone()) {
             throw Problem.of(response);
         }

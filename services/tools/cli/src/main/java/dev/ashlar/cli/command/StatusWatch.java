@@ -27,14 +27,17 @@ import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.StoreInfo;
 
 /**
- * {@code ashlar status --watch}: polls the cluster every second, and survives server restarts. A terminal is redrawn in
- * place. Other output gets a new frame when something besides the metrics has changed, or after {@link #REPEAT_NANOS};
- * a line {@value #END_OF_FRAME} ends each frame.
+ * {@code ashlar status --watch}: polls the cluster every second, and survives server restarts. On a terminal, the
+ * status is redrawn in place. In a file or pipe, the status is printed again when something besides the metrics has
+ * changed, or after {@link #REPEAT_NANOS}. Each such printout, a frame, ends with the line {@value #END_OF_FRAME}.
  */
 final class StatusWatch {
     private static final String END_OF_FRAME = "---";
     private static final long PAUSE_MS = 1_000;
-    /** Request timeout. It exceeds the time that a store waits for the coordinator leader before using its own view. */
+    /**
+     * Request timeout. It exceeds the time that a store waits for the coordinator leader before responding with the
+     * cluster status that it knows locally.
+     */
     private static final long TIMEOUT_MS = 3_000;
 
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -58,7 +61,9 @@ final class StatusWatch {
         this.servers = session.endpoints();
     }
 
-    /** Shows this many frames. The exit code tells whether a server responded for the last one. */
+    /**
+     * Shows the cluster status {@code frames} times. The exit code tells whether a server responded to the last poll.
+     */
     ExitCode run(long frames) throws InterruptedException {
         terminal.endWithReader();
         while (true) {
@@ -101,8 +106,8 @@ final class StatusWatch {
     }
 
     /**
-     * Orders the servers for the next poll. The last server stays first if it returned the coordinator leader's view;
-     * otherwise the next one is tried.
+     * Orders the servers for the next poll. The server that just responded stays first if its status came from the
+     * coordinator leader; otherwise the following server comes first.
      */
     private List<URI> nextServers(ClusterView view, URI last) {
         List<URI> all = new ArrayList<>(

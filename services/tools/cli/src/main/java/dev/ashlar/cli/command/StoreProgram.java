@@ -25,7 +25,7 @@ final class StoreProgram {
 
     private StoreProgram() {}
 
-    /** Returns the exit code. */
+    /** Runs the store's executable with the subcommand {@code recover}, waits for it, and returns its exit code. */
     static int recover(Terminal terminal, Given given, List<String> arguments, ProcessBuilder.Redirect output)
             throws InterruptedException {
         List<String> command =
@@ -68,7 +68,7 @@ final class StoreProgram {
         return new Conversion(program, Optional.of(scratch(terminal)), 0);
     }
 
-    /** Forwards SIGTERM to the process. Unlike Ctrl-C, that signal reaches only the command line. */
+    /** Forwards SIGTERM to the child process. Ctrl-C reaches both processes, but SIGTERM reaches only this one. */
     private static void stop(Process store) {
         store.destroy();
         try {

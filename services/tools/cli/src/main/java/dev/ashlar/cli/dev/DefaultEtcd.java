@@ -43,7 +43,10 @@ public final class DefaultEtcd {
         return options;
     }
 
-    /** Whether the cluster is finalized at an older data format, according to the first coordinator's disk file. */
+    /**
+     * Whether the existing data has a format older than {@link #FIRST_FORMAT}, according to the file
+     * {@code coordinator-0/disk}.
+     */
     private static boolean hasOlderData(Path data) throws IOException {
         Path disk = data.resolve("coordinator-0/disk");
         if (!Files.exists(disk)) {

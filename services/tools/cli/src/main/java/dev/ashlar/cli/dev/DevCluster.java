@@ -121,7 +121,10 @@ public final class DevCluster {
                         .toList());
     }
 
-    /** Prepares the data directory for the requested layout. Returns whether data of an earlier run is reused. */
+    /**
+     * Prepares the data directory for the requested numbers of processes and shards. Returns whether the data of an
+     * earlier {@code ashlar dev} is reused.
+     */
     private boolean useData(boolean fresh) throws IOException {
         if (fresh) {
             directory.deleteData();

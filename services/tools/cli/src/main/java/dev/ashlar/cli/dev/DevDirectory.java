@@ -52,7 +52,7 @@ public final class DevDirectory implements Closeable {
                 return new DevDirectory(root, channel);
             }
         } catch (OverlappingFileLockException sameProcess) {
-            // Reported below, like a lock that another process holds.
+            // This JVM already holds the file lock. The error below reports that like a lock of another process.
         }
         channel.close();
         throw new CliException(

@@ -16,7 +16,10 @@ public record DevLayout(int stores, int coordinators, int shards) {
         return new DevLayout(options.stores(), options.coordinators(), options.shards());
     }
 
-    /** The result of comparing two layouts: notes for the user, or the reason why the data cannot be reused. */
+    /**
+     * Whether existing data fits the requested numbers of processes and shards: notes for the user if it does,
+     * otherwise the reason why the data cannot be reused.
+     */
     public record Verdict(List<String> notes, Optional<String> refusal) {}
 
     /** Checks whether data with this layout can be reused for the requested layout. */
@@ -42,7 +45,9 @@ public record DevLayout(int stores, int coordinators, int shards) {
         return new Verdict(notes, Optional.empty());
     }
 
-    /** Returns the layout to save after a run with the requested one. The number of stores never shrinks. */
+    /**
+     * Returns the process and shard counts to save after starting with {@code wanted}. The store count never shrinks.
+     */
     public DevLayout grownTo(DevLayout wanted) {
         return new DevLayout(Math.max(stores, wanted.stores), coordinators, shards);
     }

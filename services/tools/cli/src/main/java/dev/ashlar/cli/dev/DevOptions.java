@@ -69,7 +69,7 @@ public record DevOptions(
         return new ClusterPlan(stores, coordinators, shards, data, ports::of);
     }
 
-    /** The directory that declares the keyspaces to the stores. */
+    /** The directory of the files from which the stores learn which keyspaces to create. */
     Path keyspacesDir() {
         return data.resolve("run/keyspaces").toAbsolutePath();
     }

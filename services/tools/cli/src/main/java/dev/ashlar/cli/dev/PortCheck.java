@@ -49,7 +49,10 @@ final class PortCheck {
                         + ".");
     }
 
-    /** Returns the cluster's ports that have a listener or are reserved by another run, in ascending order. */
+    /**
+     * Returns the cluster's ports that have a listener or are reserved by another {@code ashlar dev}, in ascending
+     * order.
+     */
     static List<Integer> taken(DevOptions options) {
         try (PortClaim claim = new PortClaim(ports(options))) {
             return taken(options, claim);

@@ -18,7 +18,10 @@ final class PortClaim implements AutoCloseable {
     private final List<DatagramSocket> sockets = new ArrayList<>();
     private final List<Integer> refused = new ArrayList<>();
 
-    /** Reserves each port that no other {@code ashlar dev} has reserved. {@link #isRefused} reports the others. */
+    /**
+     * Reserves each port that no other {@code ashlar dev} has reserved. {@link #isRefused} tells which ports could not
+     * be reserved.
+     */
     PortClaim(List<Integer> ports) {
         for (int port : ports) {
             try {
@@ -26,7 +29,7 @@ final class PortClaim implements AutoCloseable {
             } catch (BindException claimed) {
                 refused.add(port);
             } catch (SocketException noUdp) {
-                // Some sandboxes have no UDP. The check for TCP listeners still applies.
+                // Some sandboxes have no UDP, so the port stays unreserved. PortCheck still detects TCP listeners.
             }
         }
     }

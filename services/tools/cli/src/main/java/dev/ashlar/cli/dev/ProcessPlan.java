@@ -26,8 +26,9 @@ public final class ProcessPlan {
     }
 
     /**
-     * The settings for {@code --listen-all}. etcd's port follows the HTTP port, and Raft stays on loopback. A service without tokens
-     * starts on such an address only if authentication is switched off explicitly.
+     * The environment variables for {@code --listen-all}. etcd's API listens on the same addresses as the HTTP API, and
+     * Raft stays on loopback. Without a tokens file, authentication is switched off explicitly, since a server would
+     * otherwise refuse to start on a non-loopback address.
      *
      * @param inherited the user's environment, whose settings for authentication stay in effect
      */

@@ -211,7 +211,7 @@ public final class Supervisor {
             }
             stopping = true;
         }
-        // Each exit wakes the thread in run(), which then sees the stopping flag.
+        // Each process exit wakes the thread in run(), which then sees the stopping flag.
         stop(Service.STORE);
         stop(Service.COORDINATOR);
         guard.close();

@@ -48,7 +48,10 @@ final class Copier implements AutoCloseable {
     /** Number of already copied changes to skip, because the watch resumed in the middle of a revision. */
     private int repeated;
 
-    /** Bounded cache of keys whose first change has been seen. It saves a read for each later change of a hot key. */
+    /**
+     * Bounded cache of keys that have changed since the copy began. Only a key's first change requires reading its old
+     * version from etcd, so the cache saves that read for each later change.
+     */
     private final Set<ByteBuffer> changed = new HashSet<>();
 
     private long changedBytes;
@@ -156,7 +159,10 @@ final class Copier implements AutoCloseable {
         }
     }
 
-    /** Copies the base-revision versions of keys that these changes overwrite before the scan has reached them. */
+    /**
+     * Copies the old versions of keys that these changes overwrite or delete before the key scan has reached them. An
+     * old version is the one that existed when the copy began.
+     */
     private void addReplaced(List<Source.Change> changes) throws InterruptedException {
         if (changedBytes > CHANGED_BYTES_MAX) {
             changed.clear();

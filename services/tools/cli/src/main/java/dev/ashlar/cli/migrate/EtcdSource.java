@@ -38,7 +38,8 @@ final class EtcdSource implements Source {
     private static final long RETRY_MS = 250;
 
     /**
-     * Target size of a page. Several of etcd's responses are merged, since each page also costs requests to the stores.
+     * Target size of a page of keys. Several of etcd's range responses are merged into one page, since each page also
+     * costs requests to the stores.
      */
     private static final int PAGE_BYTES = 2 << 20;
 

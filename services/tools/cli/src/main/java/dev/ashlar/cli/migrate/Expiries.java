@@ -16,8 +16,8 @@ final class Expiries {
         if (from == to) {
             return true;
         }
-        // Each expiry removes a key, so comparing key counts detects most client writes. That avoids a watch, for which
-        // etcd would load all those writes.
+        // Each lease expiry removes a key, so comparing key counts detects most client writes. That avoids opening a
+        // watch, for which etcd would load all those writes into memory.
         if (to < from || source.keyCount(from).orElse(0L) - source.keyCount(to).orElse(Long.MAX_VALUE) < to - from) {
             return false;
         }

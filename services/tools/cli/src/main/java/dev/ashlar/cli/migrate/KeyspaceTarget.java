@@ -30,7 +30,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * those of state.proto.
  */
 final class KeyspaceTarget implements Target {
-    /** The kinds of copy steps. Their ordinals are the enum numbers in state.proto. */
+    /** The operations of the {@code /copy} endpoint. Their ordinals are the enum numbers in state.proto. */
     private enum Kind {
         STATUS,
         BEGIN,

@@ -33,7 +33,10 @@ import dev.ashlar.common.password.Passwords;
  * <p>Only the last step pauses the writers, and its duration does not depend on the number of keys.
  */
 public final class Migration implements AutoCloseable {
-    /** How long the source must have no writes before the cutover. That catches busy writers, not rare ones. */
+    /**
+     * How long etcd must have no writes before the cutover. This detects clients that still write frequently, but can
+     * miss those that write rarely.
+     */
     private static final Duration QUIET = Duration.ofSeconds(1);
 
     private static final long FOLLOW_MS = 100;
@@ -61,7 +64,9 @@ public final class Migration implements AutoCloseable {
      * Hashes of the known passwords, by user. Hashing is slow by design, so it is done before the writers are paused.
      */
     private final Map<String, String> hashes = new HashMap<>();
-    /** TTL in seconds by lease ID. Each lookup costs a call, so the cutover fetches only new leases. */
+    /**
+     * TTL in seconds by lease ID. Each TTL costs a request to etcd, so the cutover fetches only those of new leases.
+     */
     private Map<Long, Long> leases = Map.of();
 
     private boolean mayBeOpen;
@@ -310,7 +315,8 @@ public final class Migration implements AutoCloseable {
     /** Decides whether an interrupted copy is resumed or restarted, and prints the decision. */
     private boolean continues(Target.Position position) throws InterruptedException {
         long backlog = source.revision() - position.revision();
-        // A negative backlog means that etcd is behind the copy, which the Copier refuses later.
+        // A negative backlog means that etcd's revision is lower than the copy's. Copier reports that as an error
+        // later.
         if (backlog >= 0) {
             if (!Copier.canContinue(source, position)) {
                 err.println("etcd has compacted the changes after revision " + position.revision() + "; starting over");
@@ -380,7 +386,10 @@ public final class Migration implements AutoCloseable {
         }
     }
 
-    /** Opens the keyspace, and returns how long that took; empty if a client has written first. */
+    /**
+     * Copies the last changes, the leases and the users, and opens the keyspace to clients. Returns how long that took,
+     * or empty if a client wrote to etcd meanwhile and the keyspace stays closed.
+     */
     private Optional<Duration> cutOver(long id, Copier copier) throws InterruptedException {
         long start = System.nanoTime();
         copier.catchUp();
@@ -389,7 +398,8 @@ public final class Migration implements AutoCloseable {
         // Leases and users change without a revision, so they are read as late as possible.
         readLeases();
         byte[] auth = checkedAccounts().encoded(hashes);
-        // Catch up again after reading the leases. Otherwise a key whose lease has just expired would stay forever.
+        // Copy etcd's latest changes again. Otherwise a key whose lease expired just before the leases were read would
+        // stay in the keyspace forever.
         copier.catchUp();
         Target.Position at = new Target.Position(copier.revision(), 0);
         target.clearLeases(id, at);

@@ -48,7 +48,10 @@ final class PageBounds {
         }
     }
 
-    /** Widens an exhausted range by shortening its prefix. Returns false if it was unbounded, so all keys are read. */
+    /**
+     * Widens the key range of the next request, after the current range has been read completely. Returns false if the
+     * range already had no upper bound, which means that all keys have been read.
+     */
     boolean widen() {
         boolean hadEnd = prefixLength > 0;
         prefixLength = Math.max(0, prefixLength - 1);

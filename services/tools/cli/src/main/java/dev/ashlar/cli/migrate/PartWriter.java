@@ -42,18 +42,24 @@ final class PartWriter {
         this.position = written;
     }
 
-    /** The position of the copy, including the changes that are not flushed yet. */
+    /** The position in etcd's change history that the copy has reached, including changes that are still buffered. */
     Position position() {
         return position;
     }
 
-    /** Adds the next key of the scan, in key order. A {@link #flush} must separate such keys from changes. */
+    /**
+     * Buffers the next key of the scan over etcd's keys, in key order. Call {@link #flush} between adding such keys and
+     * adding watch events.
+     */
     void addNext(KeyValue key) throws InterruptedException {
         addReplaced(key);
         advances = true;
     }
 
-    /** Adds a key ahead of the scan, because a change of that key is about to be copied. */
+    /**
+     * Buffers the old version of a key that the key scan has not reached yet, because a change of that key is about to
+     * be copied.
+     */
     void addReplaced(KeyValue key) throws InterruptedException {
         makeRoom(checked(key));
         keys.add(key);
@@ -66,7 +72,7 @@ final class PartWriter {
         position = new Position(revision, revision == position.revision() ? position.changes() + 1 : 1);
     }
 
-    /** Records that the current revision is complete. */
+    /** Records that all changes of the current etcd revision have been added. */
     void endRevision() {
         position = new Position(position.revision(), 0);
     }

@@ -17,7 +17,7 @@ interface Source extends AutoCloseable {
     /** A put or a deletion. */
     record Change(boolean isDeletion, KeyValue key) {}
 
-    /** Consecutive changes from a watch, and whether they complete the last revision among them. */
+    /** Consecutive changes from a watch. {@code endsRevision} is false if more changes of the last revision follow. */
     record Changes(List<Change> changes, boolean endsRevision) {}
 
     /** A watch of all keys. */

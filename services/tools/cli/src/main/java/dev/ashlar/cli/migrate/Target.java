@@ -21,7 +21,10 @@ interface Target {
         MISSING
     }
 
-    /** How far the copy has followed etcd: the first {@code changes} changes of a revision, or all of them if 0. */
+    /**
+     * A position in etcd's change history: the copy includes the first {@code changes} changes of {@code revision}, or
+     * the whole revision if {@code changes} is 0.
+     */
     record Position(long revision, int changes) {}
 
     /**
@@ -36,14 +39,14 @@ interface Target {
     /** The state, size and quota of the target keyspace. {@code quotaBytes} is 0 if there is no quota. */
     record Status(State state, Progress progress, long keyspaceRevision, long bytes, long quotaBytes) {}
 
-    /** Keys of the copy, and the position at which they were read. */
+    /** A page of copied keys, and the position in etcd's change history that the copy had when they were read. */
     record Page(Position position, List<KeyValue> keys) {}
 
     /**
      * The keys, changes and leases that one request writes.
      *
-     * @param keys the keys as they were at the base revision
-     * @param advances whether the copy then has all keys up to the last of these
+     * @param keys the keys as they were at the revision at which the copy began
+     * @param advances whether the key scan advances, so that the copy then has all keys up to the last of {@code keys}
      * @param leases TTL in seconds by lease ID
      */
     record Part(

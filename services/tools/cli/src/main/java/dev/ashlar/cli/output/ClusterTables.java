@@ -61,7 +61,8 @@ public final class ClusterTables {
         }
         summary(view).ifPresent(text -> {
             out.println();
-            // Without the label, a summary that begins with a store's name would pass for a row of that store.
+            // Without a label such as "summary:", scripts would mistake a line that begins with a store's name for that
+            // store's table row.
             out.println((view.summary().progressing() ? colors.state("progressing") : "summary") + ": " + text);
         });
         archive(view, Instant.now(), colors).ifPresent(out::println);
@@ -119,7 +120,10 @@ public final class ClusterTables {
                         + Size.of(store.capacityBytes());
     }
 
-    /** Formats a store's phase, followed by any drain or decommission that an operator has requested. */
+    /**
+     * Formats a store's lifecycle phase, such as starting, followed by any drain or decommission that an operator has
+     * requested.
+     */
     static String state(StoreInfo store, Colors colors) {
         Phase phase = Phase.of(store.phase());
         String text = colors.state(phase.text(), store.phaseReason());
@@ -225,8 +229,8 @@ public final class ClusterTables {
     }
 
     /**
-     * Returns the text of the STATE column. It shows {@code down} as soon as the store's phase does, since the state
-     * that the coordinators replicate follows only seconds later.
+     * Returns the text of the STATE column. It shows {@code down} as soon as the store's reported lifecycle phase is
+     * down, since the coordinators record that in their replicated state only seconds later.
      */
     private static String stateWord(StoreInfo store) {
         boolean outdated = StoreState.of(store.state()) == StoreState.UP && Phase.of(store.phase()) == Phase.DOWN;

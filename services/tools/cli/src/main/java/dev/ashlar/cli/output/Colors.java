@@ -15,7 +15,7 @@ final class Colors {
     private static final String YELLOW = "33";
     private static final String CYAN = "36";
 
-    /** The colours that distinguish versions in a timeline: blue, magenta and cyan. */
+    /** The colours that distinguish software versions in the timeline chart: blue, magenta and cyan. */
     private static final List<String> VERSIONS = List.of("34", "35", "36");
 
     private final boolean on;
@@ -51,7 +51,7 @@ final class Colors {
         return paint(YELLOW, text);
     }
 
-    /** Colours text with the colour of the n-th version in a timeline. */
+    /** Colours text with the colour of the n-th software version in the timeline chart. */
     String version(int n, String text) {
         return paint(VERSIONS.get(n % VERSIONS.size()), text);
     }

@@ -7,8 +7,8 @@ import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.StoreInfo;
 
 /**
- * Determines a cluster's health from any server's response. Older stores report only problems of their own replicas, so
- * stores that their list shows as down are added here.
+ * Determines a cluster's health from any server's response to {@code GET /v1/cluster}. Stores of older releases report
+ * only problems of their own replicas, so this class adds a problem for each store that is listed as down.
  */
 public final class Health {
     private static final String OK = "ok";
@@ -19,7 +19,9 @@ public final class Health {
         return OK.equals(complete(view).health());
     }
 
-    /** Returns the view with down and lost stores added to its problems. */
+    /**
+     * Returns the cluster status with a problem added for each store that is down, or is lost and still has replicas.
+     */
     static ClusterView complete(ClusterView view) {
         List<String> problems = new ArrayList<>(view.problems() == null ? List.of() : view.problems());
         for (StoreInfo store : view.stores() == null ? List.<StoreInfo>of() : view.stores()) {

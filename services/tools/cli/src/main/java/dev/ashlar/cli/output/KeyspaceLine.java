@@ -45,7 +45,10 @@ public final class KeyspaceLine {
                 + (full.isEmpty() ? "" : "   full " + names(full));
     }
 
-    /** Full keyspaces and unreadable declarations. They fail {@code status --check}, though the cluster is healthy. */
+    /**
+     * Describes keyspaces that have reached their quota, and keyspace declaration files that cannot be read. These
+     * problems fail {@code status --check} even if the cluster is healthy.
+     */
     public static List<String> problems(JsonValue list) {
         if (!list.has("keyspaces")) {
             return List.of();

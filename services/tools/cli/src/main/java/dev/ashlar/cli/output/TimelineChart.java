@@ -22,13 +22,13 @@ import dev.ashlar.common.cluster.Timeline.PhaseChange;
 import dev.ashlar.common.cluster.Timeline.Sample;
 
 /**
- * Draws a {@link Timeline} as text, with a row for each process and for each metric. A column spans a whole number of
- * samples, as few as the recorded period allows. The chart is readable without colours.
+ * Draws a {@link Timeline} as text, with a row for each process and for each metric. Each column aggregates the fewest
+ * samples with which the recorded period fits the chart's width. The chart is readable without colours.
  */
 final class TimelineChart {
     private static final int COLUMNS = 60;
     private static final String BARS = "▁▂▃▄▅▆▇█";
-    /** Line characters for a serving process, one for each version in order of appearance. */
+    /** Characters that draw the row of a serving process, one for each software version in order of appearance. */
     private static final String VERSIONS = "─═━┅";
     /** The phases in which a process gets a special mark, by priority: a column with several phases shows the first. */
     private static final List<Phase> PHASES =
