@@ -21,8 +21,8 @@ import dev.ashlar.access.call.HttpCall.InKeyspace;
 import dev.ashlar.access.filter.KeyspacePath;
 
 /**
- * Completes the OpenAPI document during the build: adds the common error responses to every operation, and the keyspace
- * paths to the calls for keys.
+ * Completes the OpenAPI document during the build: adds the common error responses to every operation, and gives the
+ * endpoints for keys a second path below {@code /v1/keyspaces/{name}}.
  */
 @OpenApiFilter(stages = OpenApiFilter.RunStage.BUILD)
 public class ApiDocument implements OASFilter {
@@ -77,7 +77,11 @@ public class ApiDocument implements OASFilter {
                 .responses(with(plain.getResponses(), OF_A_KEYSPACE));
     }
 
-    /** @param errors names of responses in the components, by their status */
+    /**
+     * Returns an operation's responses plus the common error responses that it does not define itself.
+     *
+     * @param errors maps an HTTP status to the name of a response in the OpenAPI document's {@code components}
+     */
     private static APIResponses with(APIResponses own, Map<String, String> errors) {
         Map<String, APIResponse> all = new TreeMap<>(own.getAPIResponses());
         errors.forEach((status, name) ->

@@ -91,7 +91,8 @@ public class ClusterResource {
                     @QueryParam("timeline")
                     String timeline,
             @Context HttpServerRequest request) {
-        // Quarkus would take the first of repeated parameters, and accept any text as a boolean.
+        // Parse the query here, since Quarkus would take the first of repeated parameters, and accept any text as a
+        // boolean.
         boolean withTimeline = QueryString.findFlag(request.query(), "timeline");
         boolean isLive = QueryString.findFlag(request.query(), "live");
         return withTimeline || isLive
@@ -127,7 +128,8 @@ public class ClusterResource {
                 .forEach(
                         (shard, damage) -> problems.add("shard " + shard + ": the replica here is damaged: " + damage));
         if (current && map.problems().isPresent()) {
-            // The local replicas know the leaders better than the coordinators' report does.
+            // Drop the coordinators' reports of shards without a leader: the local replicas have more current
+            // information.
             map.problems().orElse(List.of()).stream()
                     .filter(problem -> !problem.endsWith(NO_LEADER))
                     .forEach(problems::add);

@@ -73,8 +73,9 @@ final class Conditions {
     }
 
     /**
-     * The precondition of the write's command. A command can name only one revision, so this takes the newest of
-     * several. If the command fails, {@link #preconditionAt} gives the precondition for a retry.
+     * The precondition that the Raft command of this write carries. A precondition names only one revision, so the
+     * newest is used if {@code If-Match} lists several. If it fails, {@link #preconditionAt} gives the precondition for
+     * a retry.
      */
     Precondition precondition() {
         if (match.isEmpty()) {
@@ -91,7 +92,8 @@ final class Conditions {
     }
 
     /**
-     * The precondition for a key at this revision, or 0 for a missing key. Empty if the conditions forbid that write.
+     * The precondition for writing a key whose current revision is known; revision 0 means that the key does not exist.
+     * Empty if the request's headers forbid a write at that revision.
      */
     Optional<Precondition> preconditionAt(long revision) {
         return holdAt(revision)

@@ -22,7 +22,10 @@ import jakarta.inject.Singleton;
 public class ConnectionDrain {
     private static final long QUIET_MS = 300;
     private static final long POLL_MS = 20;
-    /** Failed readiness probes after which a pod is not ready: {@code failure-threshold} of the manifests. */
+    /**
+     * Number of failed readiness probes after which Kubernetes marks the pod not ready. Must match the probe's
+     * {@code failureThreshold}.
+     */
     private static final int PROBES = 2;
     /** Time for all nodes to remove an unready pod from its Services. kube-proxy writes its rules once a second. */
     private static final long PROPAGATION_MS = 1_000;
@@ -33,7 +36,10 @@ public class ConnectionDrain {
     private volatile int probes;
     private volatile long lastProbeNanos;
 
-    /** Whether the store is draining. Call once for each request, since a call also restarts the quiet period. */
+    /**
+     * Whether the store is draining its connections. Call once for each request: the method also records the request's
+     * arrival, since draining ends when requests stop arriving.
+     */
     public boolean isDraining() {
         if (!draining) {
             return false;

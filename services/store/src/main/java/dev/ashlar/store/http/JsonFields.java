@@ -113,7 +113,7 @@ public final class JsonFields {
                 }
             }
         } catch (IOException endsHere) {
-            // The JSON ends or breaks before the key.
+            // The JSON is truncated or invalid before its field "key", so there is no key to report.
         }
         return "";
     }

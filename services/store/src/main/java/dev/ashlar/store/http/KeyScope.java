@@ -9,11 +9,12 @@ import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.kv.command.KeyspaceRef;
 
 /**
- * The keys that a request is about: those of {@code /v1/kv}, or those of the keyspace in its path. {@link KeyScopes} finds it.
+ * The set of keys that a request addresses: the keys of {@code /v1/kv}, or the keyspace named in the request's path.
+ * {@link KeyScopes} determines it for each request.
  *
  * @param name name of the keyspace
  * @param shards number of shards that have the keys. A keyspace is in shard 0 alone
- * @param backend empty when the path names no keyspace
+ * @param backend serves etcd's API for the keyspace; empty when the path names no keyspace
  */
 public record KeyScope(String name, KeyspaceRef keyspace, int shards, Optional<Backend> backend) {
     /** The keys of {@code /v1/kv}. */
@@ -21,12 +22,15 @@ public record KeyScope(String name, KeyspaceRef keyspace, int shards, Optional<B
         return new KeyScope(Keyspaces.DEFAULT_NAME, KeyspaceRef.KEY_TABLE, shards, Optional.empty());
     }
 
-    /** The permission in this scope that corresponds to a permission for {@code /v1/kv}. */
+    /** Restricts a permission to the keyspace named in the request's path. For {@code /v1/kv}, returns it unchanged. */
     public Permission need(Permission permission) {
         return backend.isEmpty() ? permission : new Permission.InKeyspace(name, permission);
     }
 
-    /** The path of a call, such as {@code /v1/watch}, in this scope. */
+    /**
+     * Turns a path such as {@code /v1/watch} into its form below {@code /v1/keyspaces/{name}}, if the request named a
+     * keyspace.
+     */
     public String path(String plain) {
         return backend.isEmpty() ? plain : KeyspacePath.in(name, plain);
     }

@@ -40,16 +40,17 @@ import dev.ashlar.store.membership.ClusterMap;
  * {@code /v1/keyspaces/{name}}:
  *
  * <ol>
- *   <li>Refuse the request until the cluster is finalized: an older store may lead until then.
- *   <li>Find the keyspace. With one shard, {@code default} is the key table.
+ *   <li>Refuse the request until the cluster's upgrade is finalized, since an older release may lead until then.
+ *   <li>Find the keyspace. With one shard, {@code default} holds the keys of {@code /v1/kv}.
  *   <li>Admit the request within the keyspace's rate limit, concurrency limit and memory budget, as etcd's port does.
  * </ol>
  *
- * <p>Quotas, restores and etcd's logins are checked where the command is applied or the keys are read. On event loops.
+ * <p>Quotas, restores and etcd's logins are checked where the command is applied or the keys are read. Runs
+ * on event loops.
  */
 @Singleton
 public class KeyScopes {
-    /** The handler of a call for keys. An exception becomes an error response. */
+    /** Handles a request to an endpoint that reads or writes keys. An exception becomes an error response. */
     public interface Handler {
         void handle(RoutingContext routing, KeyScope scope);
     }
@@ -69,7 +70,7 @@ public class KeyScopes {
         this.access = access;
     }
 
-    /** Registers the route that explains why a keyspace has no locks. Those paths would otherwise get a 404. */
+    /** Registers a route that refuses lock requests in a keyspace with an explanation, instead of a plain 404. */
     void register(@Observes Router router) {
         router.route().order(RouteSupport.ORDER).handler(routing -> {
             if (KeyspacePath.of(routing.request().path())
@@ -83,7 +84,8 @@ public class KeyScopes {
     }
 
     /**
-     * Registers a call at its own path and in every keyspace. Other calls of the same path are left to their handlers.
+     * Registers the handler of an endpoint, both at the endpoint's own path and below {@code /v1/keyspaces/{name}}.
+     * Requests with the path's other HTTP methods pass on to the next route.
      */
     public void on(Router router, HttpCall call, Handler handler) {
         CallPath path = CallPath.of(call);
@@ -111,8 +113,8 @@ public class KeyScopes {
     }
 
     /**
-     * Runs a route in the request's scope, at once or after the keyspace is found. Throws or sends an error response if
-     * the request is refused.
+     * Looks up the keyspace named in the request's path, if any, applies its limits, and passes it to {@code route}.
+     * The lookup may complete asynchronously. Throws or sends an error response if the request is refused.
      */
     void enter(HttpServerRequest request, Optional<KeyspacePath> named, Consumer<KeyScope> route) {
         int shards = calls.shards(map);
@@ -123,8 +125,8 @@ public class KeyScopes {
         start.requireFormat(
                 KeyTableStatus.FORMAT,
                 "the HTTP API reaches keyspaces once the upgrade is finalized. Nothing was changed; run `ashlar finalize`");
-        // A starting store reports a missing keyspace as a temporary error. Check for that state before the lookup,
-        // since the startup may create the keyspace and end while the lookup is in flight.
+        // While a store starts, a missing keyspace may still be created, so it is reported as a temporary error. Read
+        // this state before the lookup, since the startup may finish while the lookup is in flight.
         boolean mayBeCreated = start.awaitsKeyspaces();
         Future<KeyspaceDirectory.Entry> found = directory.find(named.get().keyspace());
         boolean waits = !found.isComplete();
@@ -133,7 +135,8 @@ public class KeyScopes {
         }
         found.onComplete(result -> calls.guarded(request, () -> {
             if (waits) {
-                // The body arrives in a later task, when the route has set its handlers or paused again.
+                // No body bytes are lost: Vert.x delivers them in a later task, after the route has set its body
+                // handlers or paused the request again.
                 request.resume();
             }
             if (result.failed()) {
@@ -155,7 +158,10 @@ public class KeyScopes {
                 name, isKeyTable ? KeyspaceRef.KEY_TABLE : reference(entry.number()), 1, Optional.of(entry.backend()));
     }
 
-    /** Returns the reference by which an authorized request addresses a keyspace other than the key table. */
+    /**
+     * Returns the reference to the keyspace with this number, for a request that has passed the access check. Not for
+     * the keys of {@code /v1/kv}.
+     */
     public KeyspaceRef reference(int number) {
         return new KeyspaceRef(number, access.isOn());
     }

@@ -169,7 +169,7 @@ public class KvRoute {
                         ended);
         WaitingRead.start(vertx, changes, exchange, options, first -> reads.read(first, options), next -> {
             deadlines.add(next, System.nanoTime());
-            // The token may have been revoked during the wait.
+            // The client's bearer token may have been revoked while the long poll waited.
             access.refusalNow(next.request(), next.request().path())
                     .ifPresentOrElse(next::fail, () -> reads.read(next, options));
         });
@@ -181,7 +181,7 @@ public class KvRoute {
         long ttlMs = query.durationMs("ttl", Limits.TTL_MS_MIN, Limits.TTL_MS_MAX, 0);
         String given = request.getHeader(HttpHeaders.CONTENT_TYPE);
         String contentType = given == null ? ContentTypes.DEFAULT : given;
-        // Everything but the value is checked before the value is read.
+        // Validate the put with an empty value first, so that an invalid request is refused before its body is read.
         KvCommand.Put empty = new KvCommand.Put(exchange.key(), new byte[0], contentType, precondition, ttlMs);
         exchange.keyspace().check(empty, exchange.fence());
         Optional<LeasedPut> leased = query.get("lease").map(id -> LeasedPut.of(request, scope, id));

@@ -29,14 +29,14 @@ import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * The calls of etcd's API that one HTTP request makes for a lease. They take the same path and pass the same checks as on etcd's
- * port; this class translates the caller, the IDs and the errors. On the event loop of the request.
+ * Executes the lease operations of one HTTP request as calls of etcd's API, with the same code and checks as for a gRPC
+ * client. This class translates the credentials, lease IDs and errors. Runs on the event loop of the request.
  */
 final class LeaseCalls {
     private static final Logger LOG = Logger.getLogger(LeaseCalls.class);
     private static final Pattern ID = Pattern.compile("[0-9a-fA-F]{1,16}");
 
-    /** Upper bound for the bytes that a command adds to its request. */
+    /** Upper bound for the bytes that are added when an etcd request is wrapped in a Raft command. */
     private static final int COMMAND_OVERHEAD_BYTES = 32;
 
     private final String keyspace;
@@ -44,8 +44,8 @@ final class LeaseCalls {
     private final Caller caller;
 
     /**
-     * Prepares the calls of one request. Throws {@code invalid_argument} for the key table: a put with a lease is a
-     * transaction of etcd's API, which cannot compare the shard's revisions that are the ETags there.
+     * Prepares the etcd calls of one HTTP request. Throws {@code invalid_argument} for the keys of {@code /v1/kv}:
+     * their ETags are shard revisions, which the etcd transaction that implements a put with a lease cannot compare.
      */
     LeaseCalls(HttpServerRequest request, KeyScope scope) {
         if (scope.keyspace().isKeyTable()) {
@@ -58,7 +58,8 @@ final class LeaseCalls {
         this.backend = scope.backend().orElseThrow();
         Promise<Void> gone = Promise.promise();
         ConnectionMemory.of(request).atEnd(gone::tryComplete);
-        // With tokens turned off, a bearer token would count as the login of an etcd user, which this API lacks.
+        // If Ashlar's token authentication is off, drop the bearer token. It would be taken for the token of an etcd
+        // user, and the HTTP API does not support etcd's users.
         String token = backend.asksForTokens() ? Actor.bearerToken(request) : "";
         this.caller = new Caller(token, "", "", "", System.currentTimeMillis(), gone.future());
     }
@@ -88,7 +89,7 @@ final class LeaseCalls {
                 "the keyspace has no such lease: it has expired, was revoked, or never existed. Nothing was changed");
     }
 
-    /** Sends a request to the leader, and calls one of the two consumers. */
+    /** Sends an etcd request to the leader. {@code served} receives the response, or {@code refused} the error. */
     <R> void send(
             Method method, Message request, Parser<R> parser, Consumer<R> served, Consumer<ApiException> refused) {
         Future.succeededFuture()
@@ -100,7 +101,7 @@ final class LeaseCalls {
     private Future<ByteString> admitAndSend(Method method, Message request) {
         backend.permit(caller, request);
         Checks.check(request);
-        // KeyScopes has already admitted every request except a renewal.
+        // Only lease renewals pass admission control here; KeyScopes has already applied it to all other requests.
         Runnable end = method == Method.LEASE_KEEP_ALIVE ? backend.load().keepAlive() : () -> {};
         return backend.ask(method, request, caller).onComplete(done -> end.run());
     }
@@ -139,7 +140,7 @@ final class LeaseCalls {
                         ErrorCode.VALUE_TOO_LARGE,
                         "the value is too large for a put with a lease. Nothing was changed");
             case NO_SPACE -> noSpace(request);
-            // This store has the finalized data format, so the leader will soon have it too.
+            // NOT_FINALIZED is temporary: this store has seen the upgrade finalized, so the leader soon will too.
             case NO_LEADER, NOT_FINALIZED -> Failure.expired(Replicas.KEYSPACES).httpError();
             case TIMEOUT ->
                 method == Method.LEASE_TIME_TO_LIVE

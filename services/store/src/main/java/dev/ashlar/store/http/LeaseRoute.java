@@ -93,7 +93,7 @@ public class LeaseRoute {
         QueryString.parse(request.query(), Set.of());
         LeaseKeepAliveRequest renewal =
                 LeaseKeepAliveRequest.newBuilder().setID(id(routing)).build();
-        // Some clients send a body with every POST.
+        // A renewal needs no body, but some clients send one with every POST.
         ProblemAnswer.discardBody(routing.vertx(), request);
         send(request, scope, Method.LEASE_KEEP_ALIVE, renewal, LeaseKeepAliveResponse.parser(), lease -> {
             if (lease.getTTL() <= 0) {
@@ -164,7 +164,10 @@ public class LeaseRoute {
         json.writeNumberField("ttl_ms", ttlS * SECOND_MS);
     }
 
-    /** Writes the first keys that are valid keys of the HTTP API, and whether the lease has others. */
+    /**
+     * Writes up to {@link #LISTED_KEYS_MAX} keys of a lease as JSON, skipping keys that are not valid in the HTTP API.
+     * The field {@code more} says whether any key was left out.
+     */
     private static void writeKeys(JsonGenerator json, List<ByteString> all) throws IOException {
         List<String> listed = all.stream()
                 .map(key -> Keys.nameOf(key.toByteArray()))

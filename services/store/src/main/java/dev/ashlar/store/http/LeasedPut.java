@@ -27,7 +27,10 @@ import dev.ashlar.store.kv.command.Precondition;
  * etcd's API, which has neither a content type nor an idempotency key.
  */
 record LeasedPut(LeaseCalls calls, long lease) {
-    /** Throws an {@link ApiException} when the request cannot have this lease. */
+    /**
+     * Parses the lease ID of a put. Throws an {@link ApiException} if the ID is invalid, or the put has an idempotency
+     * key or addresses the keys of {@code /v1/kv}.
+     */
     static LeasedPut of(HttpServerRequest request, KeyScope scope, String id) {
         LeaseCalls calls = new LeaseCalls(request, scope);
         if (RouteSupport.idempotencyKey(request).isPresent()) {

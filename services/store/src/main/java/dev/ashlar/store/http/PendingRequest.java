@@ -117,7 +117,8 @@ final class PendingRequest extends Deadlines.Entry {
     }
 
     /**
-     * Whether a long poll withholds a response with this status, because the key is unchanged. That ends this attempt.
+     * Whether the request is a long poll that withholds a response with this status, because the key is unchanged. If
+     * so, this object sends no response, and a new one is created for the next read.
      */
     boolean parks(int status) {
         if (responded || waiting.isEmpty() || !waiting.get().parks(status)) {
@@ -220,7 +221,10 @@ final class PendingRequest extends Deadlines.Entry {
         fail(new ApiException(code, detail));
     }
 
-    /** Only reads have this deadline. The {@link LeaderClient} limits a write, since it knows whether it was sent. */
+    /**
+     * Fails a read whose deadline has passed. Writes are timed out by the {@link LeaderClient} instead, which knows
+     * whether the write was sent and so may have been applied.
+     */
     @Override
     protected void expired() {
         fail(Failure.expired(shard).httpError());

@@ -166,7 +166,10 @@ class PlainRequests implements Shortcut.FastPath {
         private final class Barrier extends Deadlines.Entry {
             private boolean isOver;
 
-            /** Ends the wait, and runs {@code next} unless it has already ended. May be called from any thread. */
+            /**
+             * Ends the wait and runs {@code next}. Does nothing if the wait has already ended. May be called from any
+             * thread.
+             */
             void end(Runnable next) {
                 channel.eventLoop().execute(() -> {
                     if (!isOver) {

@@ -15,13 +15,17 @@ import dev.ashlar.common.query.QueryString;
  * @param waitMs how long to wait for a change, in milliseconds; 0 for no wait
  */
 record ReadOptions(boolean stale, long maxStalenessMs, Conditions conditions, long waitMs) {
-    /** Query flag of a restore's own reads, which are served while the keys are closed to clients. */
+    /** Query flag that marks the reads of a backup restore. They are served while the restore blocks other clients. */
     static final String RESTORE = "restore";
 
     private static final Set<String> PARAMETERS = Set.of("consistency", "max_staleness", "wait", RESTORE);
     static final ReadOptions PLAIN = new ReadOptions(false, Long.MAX_VALUE, Conditions.NONE, 0);
 
-    /** @throws ApiException {@code invalid_argument}, naming what is wrong */
+    /**
+     * Parses the query string of a read.
+     *
+     * @throws ApiException {@code invalid_argument}, naming the invalid parameter
+     */
     static ReadOptions parse(String rawQuery, Conditions conditions) {
         if (rawQuery == null && conditions == Conditions.NONE) {
             return PLAIN;

@@ -68,7 +68,11 @@ public class Reads {
         void respond(PendingRequest exchange, ReadOptions options, Replica replica) throws IOException;
     }
 
-    /** @param isKey true for a read of a key, which a follower may serve; false for locks and history */
+    /**
+     * The state of one read request.
+     *
+     * @param isKey true for a read of a key, which a follower may serve; false for locks and history
+     */
     private record Read(PendingRequest exchange, ReadOptions options, Source source, boolean isKey) {
         int scope() {
             return isKey ? exchange.keyspace().tenant() : Scope.ALL;

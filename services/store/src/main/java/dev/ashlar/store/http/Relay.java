@@ -15,7 +15,11 @@ import dev.ashlar.store.forward.Protocol;
 final class Relay {
     private Relay() {}
 
-    /** @param from name of this store */
+    /**
+     * Builds the request that forwards a client's read to another store.
+     *
+     * @param from name of this store
+     */
     static Protocol.Message request(HttpServerRequest request, String from) {
         MultiMap headers = MultiMap.caseInsensitiveMultiMap();
         copy(request.headers(), headers, HttpHeaders.IF_MATCH);

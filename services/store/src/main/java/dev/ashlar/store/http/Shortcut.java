@@ -101,7 +101,7 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
         proceed();
     }
 
-    /** Returns false when the connection does not have the handlers of HTTP/1.1. */
+    /** Adds this handler's helpers to the Netty pipeline. Returns false if the pipeline lacks the HTTP/1.1 codec. */
     private boolean begin(ChannelHandlerContext own) {
         ChannelPipeline pipeline = own.pipeline();
         if (pipeline.get(DECODER) == null || pipeline.get(ENCODER) == null) {

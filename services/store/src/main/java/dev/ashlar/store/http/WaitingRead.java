@@ -62,8 +62,8 @@ final class WaitingRead {
         first.waits(waiting);
         waiting.stopListening = changes.listen(() -> once.read(first), waiting::changed, waiting::timeIsOver);
         waiting.timer = vertx.setTimer(options.waitMs(), over -> waiting.timeIsOver());
-        // Handle only a disconnect here, since a response has one end handler and admission control uses it.
-        // PendingRequest.claim closes the poll when a response is sent.
+        // Use the close handler, which reports only disconnects: Vert.x allows one end handler per response, and
+        // admission control has taken it. When a response is sent, PendingRequest.claim ends the long poll.
         first.request().response().closeHandler(gone -> waiting.close());
     }
 

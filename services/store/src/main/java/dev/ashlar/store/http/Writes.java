@@ -43,7 +43,11 @@ public class Writes {
         this.membership = membership;
     }
 
-    /** @param leased present for a put that attaches its key to a lease */
+    /**
+     * Executes a put or delete, and sends the response.
+     *
+     * @param leased present for a put that attaches its key to a lease
+     */
     void write(PendingRequest exchange, KvCommand command, Optional<LeasedPut> leased) {
         attempt(new Write(exchange, leased, System.nanoTime()), command);
     }
@@ -119,7 +123,8 @@ public class Writes {
         if (exchange.hasResponded()) {
             return;
         }
-        // A command checks one revision, but the headers may allow several. Retry if they allow the current one.
+        // A command checks one revision, but If-Match and If-None-Match may allow several. Retry if these headers allow
+        // the key's current revision.
         Optional<Precondition> another = Conditions.of(exchange.request()).preconditionAt(failed.currentRevision());
         if (another.isPresent()) {
             if (System.nanoTime() - write.beganNanos() < TimeUnit.MILLISECONDS.toNanos(Limits.WRITE_TIMEOUT_MS)) {

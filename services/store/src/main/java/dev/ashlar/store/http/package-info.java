@@ -7,7 +7,7 @@
  * classes run on the connection's event loop and never block. A result from the Raft engine's event loop returns to the
  * connection's before the response is written.
  *
- * <p>Calls for several keys are in {@code http.command} (writes), {@code http.scan} (lists) and {@code http.watch}.
+ * <p>Routes for several keys are in {@code http.command} (writes), {@code http.scan} (lists) and {@code http.watch}.
  * This package depends on none of them.
  */
 package dev.ashlar.store.http;

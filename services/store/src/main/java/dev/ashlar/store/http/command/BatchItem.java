@@ -31,7 +31,11 @@ final class BatchItem {
 
     private BatchItem() {}
 
-    /** @param absent the precondition of an item whose key must not exist */
+    /**
+     * Parses one item of a batch into a put or delete command.
+     *
+     * @param absent the precondition to use for a put that requires its key not to exist
+     */
     static CommandCall parse(JsonFields item, Optional<FencingToken> fence, Precondition absent) {
         String key = item.text("key");
         KvCommand command =

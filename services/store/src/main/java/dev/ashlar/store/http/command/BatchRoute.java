@@ -160,7 +160,7 @@ public class BatchRoute {
         int shard = ShardHash.shardOf(key, scope.shards());
         CommandCall call;
         try {
-            // The access filter accepts any token for a batch, since the keys are in the body.
+            // Authorize each key here. The access filter cannot, since the keys of a batch are in the request body.
             access.require(request, scope.need(new Permission.Write(key)));
             if (isLimited) {
                 valueLimit.check(item.command());
@@ -260,7 +260,8 @@ public class BatchRoute {
                 return;
             }
             if (!begun && JsonFields.isWide(line)) {
-                // UTF-16 and UTF-32 cannot be split at a line feed byte. No item has been submitted yet.
+                // Refuse the whole request: UTF-16 and UTF-32 cannot be split into lines at a line feed byte. No item
+                // has been submitted yet.
                 over();
                 response.setChunked(false);
                 calls.fail(
@@ -308,8 +309,8 @@ public class BatchRoute {
             if (over || ended) {
                 return;
             }
-            // Writes that were already read count against the memory budget even if it is full. Without memory for
-            // another line, the stream waits for their results.
+            // Writes that were already read count against the memory budget even if it is full. If no memory is left
+            // for another line, reading pauses until those writes have completed.
             memory.resize(2 * pipe.bytes());
             boolean hasRoom = pipe.isEmpty() || account.hasRoom(Resource.REQUEST_BYTES, LINE_BYTES_MAX);
             if (response.writeQueueFull()) {

@@ -13,7 +13,10 @@ import dev.ashlar.store.forward.LeaderClient;
 import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.forward.command.CommandProtocol;
 
-/** The {@link LeaderClient} for the routes of this package, with results as {@link Outcome}s. On event loops. */
+/**
+ * Submits commands to their shard's leader through the {@link LeaderClient}, and reports each result as an
+ * {@link Outcome}. Must be called on an event loop.
+ */
 @Singleton
 class Commands {
     private final LeaderClient leader;

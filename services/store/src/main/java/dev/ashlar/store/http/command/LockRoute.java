@@ -186,7 +186,7 @@ public class LockRoute {
                 again = true;
                 return;
             }
-            // The token may have been revoked during the wait.
+            // The client's bearer token may have been revoked while the request waited for the lock.
             Optional<ApiException> refused = access.refusalNow(request, request.path());
             if (refused.isPresent()) {
                 finish(() -> calls.fail(request, refused.get()));
@@ -220,7 +220,7 @@ public class LockRoute {
                     if (problem.code() == ErrorCode.TIMEOUT) {
                         unknown = Optional.of(problem);
                     }
-                    // A retry is safe, since it has the same owner.
+                    // Retrying is safe even if this attempt acquired the lock: acquiring is idempotent for one owner.
                     if (leftMs() <= 0) {
                         finish(() -> calls.fail(request, shard, unknown.orElse(problem)));
                     } else {
@@ -239,14 +239,15 @@ public class LockRoute {
                 return;
             }
             if (listener.isEmpty()) {
-                // Try again once the listener is ready, since the lock may have been released in between.
+                // Subscribe to the lock's changes, and try to acquire it again once the subscription is active, since
+                // the lock may have been released before then.
                 calls.guarded(
                         request,
                         () -> listener =
                                 Optional.of(feed.listen(lock.name(), true, context, this::attempt, this::attempt)));
                 if (listener.isEmpty()) {
-                    // Subscribing to the lock failed and the client has that error, so the lock must not be acquired
-                    // later.
+                    // Subscribing to the lock's changes failed, and an error response was already sent. Stop retrying,
+                    // or the lock could be acquired without the client knowing.
                     over();
                     return;
                 }

@@ -57,7 +57,7 @@ public class RangeDeletion {
     private void handle(HttpServerRequest request, KeyScope scope) {
         QueryString query = QueryString.parse(request.query(), KNOWN);
         String prefix = query.text("prefix");
-        // Not parsed as a flag: "all=" from an empty shell variable must not delete every key.
+        // Require the literal "all=true": "all=" from an empty shell variable must not delete every key.
         String all = query.get("all").orElse("false");
         if (!all.equals(prefix.isEmpty() ? "true" : "false")) {
             throw new ApiException(
@@ -99,7 +99,8 @@ public class RangeDeletion {
 
         @Override
         public void failed(int shard, ApiException problem) {
-            // A range that is deleted in part has one of these codes; with any other, nothing was changed.
+            // After these two errors, some keys may have been deleted, so the audit log records the request. Any other
+            // error means that nothing was changed.
             if (problem.code() == ErrorCode.TIMEOUT || problem.code() == ErrorCode.INVALID_ARGUMENT) {
                 audit.rangePerhapsDeleted(actor, keyspace, range);
             }

@@ -99,8 +99,9 @@ final class RangeParts {
     }
 
     /**
-     * The idempotency key of the next part, hashed to fit the length limit. It includes the revision above which keys
-     * are spared, so that a later deletion of the same range gets other keys.
+     * Derives the idempotency key for the next command of a range deletion, hashed to fit the length limit. The hash
+     * includes {@code boundary}, the revision above which keys are not deleted, so that a later deletion of the same
+     * range gets different idempotency keys.
      */
     private static String keyOfNext(String key, long boundary, String lastKey) {
         String text = key + '\n' + boundary + '\n' + lastKey;

@@ -83,7 +83,7 @@ public class RestoreStepsRoute {
                 json.writeNumberField("revision", revision);
             }));
         };
-        // Shard 0 has the keyspaces and may refuse, so it goes first: a refusal then leaves all shards unchanged.
+        // Submit to shard 0 first: it holds the keyspaces and may refuse the command, and no shard has changed then.
         submit(request, 1, closing, shards == 1 ? respond : _ -> submit(request, shards, closing, respond));
     }
 

@@ -96,8 +96,8 @@ public class TxnRoute {
     }
 
     /**
-     * Checks the token for each key. The access filter accepts any token for a transaction, since the keys are in the
-     * body.
+     * Checks that the bearer token permits access to each key of a transaction. The access filter cannot, since the
+     * keys are in the request body.
      */
     private void permitted(HttpServerRequest request, KvCommand.Txn txn, KeyScope scope) {
         for (TxnCompare compare : txn.compares()) {

@@ -26,9 +26,9 @@ import dev.ashlar.store.kv.command.TxnOp;
 @Singleton
 class ValueLimit {
     /**
-     * The first bytes of every batch that a restore sends ({@code KeyWriter}). Nothing else identifies the restore of a
-     * prefix by release 0.5.0. Such a restore omits {@code restore=true}, which would let it write while another
-     * restore has closed the keys to clients.
+     * The first bytes of every batch that a backup restore sends ({@code KeyWriter}). They are the only way to
+     * recognize release 0.5.0 restoring a key prefix. That restore omits the query flag {@code restore=true}, since the
+     * flag would let it write while another restore blocks clients' access to the keys.
      */
     private static final byte[] RESTORE_BODY = "{\"items\":[{\"value\":\"".getBytes(StandardCharsets.US_ASCII);
 
@@ -62,8 +62,8 @@ class ValueLimit {
     }
 
     /**
-     * Whether a batch belongs to a restore, whose backup may have values from before the limit was lowered. Only an
-     * administrator restores, and a restore only creates keys.
+     * Whether a batch is exempt from the value size limit because it restores a backup, whose values may predate a
+     * lower limit. The batch must be marked as a restore, come from an administrator, and only create keys.
      */
     boolean exempts(HttpServerRequest request, byte[] body, List<CommandCall> items) {
         int compared = Math.min(body.length, RESTORE_BODY.length);

@@ -16,7 +16,10 @@ import io.vertx.core.buffer.Buffer;
 final class PageText {
     static final int PIECE_BYTES = 64 << 10;
 
-    /** Shorter values are encoded at once, which is cheaper than a separate part. */
+    /**
+     * Size in bytes from which a value is kept raw and base64-encoded only while it is sent. Shorter values are cheaper
+     * to encode at once.
+     */
     private static final int OWN_PART_BYTES_MIN = 1 << 10;
 
     /**
@@ -45,7 +48,7 @@ final class PageText {
         return page;
     }
 
-    /** The builder to append to. It is the same one for the whole page. */
+    /** The builder to which the caller appends the page's text. Every call returns the same instance. */
     StringBuilder text() {
         return text;
     }

@@ -150,7 +150,7 @@ public class ScanRoute {
                 PAGE_COPIES * Math.min(pageBytesMax, scan.limit() * itemBytes));
     }
 
-    /** Replaces the client's {@code limit} with the page size of a stream, which always covers the whole range. */
+    /** Replaces the client's {@code limit} with a fixed page size, since an NDJSON response streams the whole range. */
     private static ScanRequest inPages(ScanRequest scan) {
         return new ScanRequest(
                 scan.prefix(),
@@ -163,12 +163,12 @@ public class ScanRoute {
     }
 
     /**
-     * Whether {@code Accept} prefers JSON lines to a page. Of equally weighted types the first one wins: generated
-     * clients list all types of the OpenAPI document in its order, and parse the response as a page.
+     * Whether {@code Accept} prefers NDJSON to JSON. Of equally weighted types the first one wins: clients generated
+     * from the OpenAPI document list both types, JSON first, and can parse only JSON.
      */
     private static boolean prefersLines(RoutingContext routing) {
         List<MIMEHeader> accepted = routing.parsedHeaders().accept();
-        // Vert.x sorts types with parameters first, so only the header itself has the client's order.
+        // Vert.x reorders the media types (those with parameters first), so take their order from the raw header.
         List<String> order = accepted.size() < 2
                 ? List.of()
                 : Stream.of(routing.request().getHeader(HttpHeaders.ACCEPT).split(","))
@@ -337,7 +337,8 @@ public class ScanRoute {
             reservePage(request, scan, Limits.SCAN_PAGE_BYTES_MAX)
                     .onSuccess(memory -> read(scan, leaderWaitMs, text, then, memory))
                     .onFailure(late -> {
-                        // A started stream keeps waiting, since its client could not tell a refusal from a fault.
+                        // No memory became free in time. If the status is already sent, keep waiting: aborting the
+                        // stream would look like a server fault to the client.
                         if (response.headWritten()) {
                             merged(scan, leaderWaitMs, text, then);
                         } else if (!over) {

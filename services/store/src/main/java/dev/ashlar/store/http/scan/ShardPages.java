@@ -236,9 +236,9 @@ public class ShardPages {
     }
 
     /**
-     * Decodes a leader's page. Every version that sends the binary format also sends the shard's time, unless it has
-     * lost the leadership during the read, as stores up to 0.5.0 can. That page is requested again, since its keys
-     * would seem to have no TTL.
+     * Decodes a page of keys from a shard's leader. A binary page lacks the header with the shard's clock only if its
+     * sender, of release 0.5.0 or earlier, lost the leadership during the read. Its keys would seem to have no TTL, so
+     * this method throws {@code no_leader} and the page is requested again.
      */
     static ScanPage decode(int shard, MultiMap headers, byte[] body, ObjectMapper json) {
         boolean isFramed = FRAMES.equals(headers.get(HttpHeaders.CONTENT_TYPE));

@@ -54,7 +54,7 @@ public class HistoryRoute {
     private void handle(HttpServerRequest request, String shard) {
         QueryString query = QueryString.parse(request.query(), Set.of("after", "bytes"));
         String after = query.text("after");
-        // Long.MAX_VALUE is valid: a store requests the rows after it to learn the current revision.
+        // Long.MAX_VALUE is valid: a store that only wants to learn the current revision passes it as "after".
         boolean isRevision = after.matches("\\d{1,19}") && Long.parseUnsignedLong(after) >= 0;
         if (!shard.matches("\\d{1,4}") || !isRevision) {
             throw new ApiException(ErrorCode.INVALID_ARGUMENT, "no such shard or revision");

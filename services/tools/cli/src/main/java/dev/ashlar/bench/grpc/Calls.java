@@ -22,7 +22,10 @@ interface Calls {
         return 1;
     }
 
-    /** Index of the gRPC method for the client's current call, below {@link RequestHeaders#METHODS_MAX}. */
+    /**
+     * A number that identifies the gRPC method of the client's current call, so that the method's headers can be
+     * cached. It is below {@link RequestHeaders#METHODS_MAX}.
+     */
     int method(Client client);
 
     String path(Client client);
@@ -30,7 +33,7 @@ interface Calls {
     /** Payload size of the call's DATA frame: the five-byte gRPC prefix plus the message. */
     int messageBytes(Client client);
 
-    /** Writes the content of the DATA frame. */
+    /** Writes the payload of the HTTP/2 DATA frame for the client's current call: the gRPC prefix and the message. */
     void encode(Client client, ByteBuffer out);
 
     /**

@@ -33,7 +33,12 @@ final class RequestHeaders {
         Arrays.fill(pathOrder, -1);
     }
 
-    /** Writes the header block of a call. {@code method} is the index of {@code path}, below {@link #METHODS_MAX}. */
+    /**
+     * Writes the HPACK header block of a gRPC call.
+     *
+     * @param method a number below {@link #METHODS_MAX} that identifies the gRPC method on this connection
+     * @param path the method's {@code :path} header; must always be the same for the same {@code method}
+     */
     void encode(int method, String path, ByteBuffer out) {
         out.put((byte) (0x80 | METHOD_POST)).put((byte) (0x80 | SCHEME_HTTP));
         if (pathOrder[method] < 0) {

@@ -7,8 +7,8 @@ import dev.ashlar.bench.load.Payload;
 import dev.ashlar.common.protobuf.ProtoWriter;
 
 /**
- * Encodes a {@code KV.Txn} that checks that all keys of a group exist ({@code CreateRevision > 0}, as etcd's clients
- * express it) and then puts each of them.
+ * Encodes a {@code KV.Txn} that checks that several keys exist ({@code CreateRevision > 0}, as etcd's clients express
+ * it) and then puts each of them.
  */
 final class TxnCalls implements Calls {
     private static final int COMPARE = 1;

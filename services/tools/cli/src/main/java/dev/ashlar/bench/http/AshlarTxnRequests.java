@@ -10,8 +10,8 @@ import dev.ashlar.bench.load.Outcome;
 import dev.ashlar.bench.load.Payload;
 
 /**
- * Encodes a {@code POST /v1/txn} that checks that all keys of a group exist and then puts each of them. The payload
- * must be {@link Payload#grouped}.
+ * Encodes a {@code POST /v1/txn} that checks that several keys of one shard exist and then puts each of them. The keys
+ * must come from {@link Payload#grouped}.
  */
 final class AshlarTxnRequests implements Requests {
     private static final byte[] POST = Heads.ascii("POST /v1/txn");
@@ -25,8 +25,8 @@ final class AshlarTxnRequests implements Requests {
     private static final byte[] END = Heads.ascii("]}");
 
     /**
-     * Minimum size of one put's result in the response, excluding its key. With three results, a response is larger
-     * than that of a failed transaction.
+     * Minimum size in bytes of one put's result in a transaction's response, excluding the key. Used to tell success
+     * from failure by size alone, since the response of a failed transaction has no results.
      */
     private static final int RESULT_BYTES_MIN = 20;
 

@@ -34,7 +34,7 @@ final class GatheringLane implements Target.Lane {
         private int inFlight;
     }
 
-    /** Creates a lane that keeps at most {@code requestsMax} put requests in flight to each store. */
+    /** Creates a sender of batched puts that keeps at most {@code requestsMax} put requests in flight to each store. */
     GatheringLane(
             Loop loop,
             Target.Lane reads,

@@ -32,7 +32,10 @@ final class Heads {
         return open(members, token, more + "\r\n");
     }
 
-    /** Like {@link #of}, but without the final empty line, so that the caller can continue the last header. */
+    /**
+     * Builds each server's request head from the end of the path through {@code more}, without the final empty line, so
+     * that the caller can append the value of the last header.
+     */
     static byte[][] open(List<InetSocketAddress> members, String token, String more) {
         return members.stream()
                 .map(member -> ascii(" HTTP/1.1\r\nHost: " + member.getHostString() + ":" + member.getPort() + "\r\n"

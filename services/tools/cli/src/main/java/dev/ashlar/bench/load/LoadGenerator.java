@@ -13,7 +13,10 @@ public final class LoadGenerator {
     private final KeyChoice choice;
     private final Observer observer;
 
-    /** A generator for these keys; {@code observer} sees every finished operation. */
+    /**
+     * Creates a load generator that draws keys from {@code payload} with the distribution {@code choice}, and reports
+     * every finished operation to {@code observer}.
+     */
     public LoadGenerator(Payload payload, KeyChoice choice, Observer observer) {
         this.payload = payload;
         this.choice = choice;

@@ -53,7 +53,7 @@ public final class Loop implements Runnable {
     private int inFlight;
     private int idle;
 
-    /** The state that all loops of a run share. */
+    /** The state that all event loops of a benchmark run share. */
     record Shared(
             LoadSpec spec,
             Payload payload,

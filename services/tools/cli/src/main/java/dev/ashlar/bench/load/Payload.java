@@ -44,8 +44,8 @@ public final class Payload {
     }
 
     /**
-     * Generates keys of the form {@code prefix{digits}n}, with n from 0 to {@value #GROUP} - 1. Group i consists of the
-     * consecutive keys from index {@code i * GROUP}.
+     * Generates keys in groups of {@value #GROUP} that share a shard, for transactions. A key is the prefix, the
+     * group's number in braces, and its position in the group. Group i starts at key index {@code i * GROUP}.
      */
     public static Payload grouped(String prefix, int groups, int keyBytes, int valueBytes, long seed) {
         int digits = keyBytes - prefix.length() - "{}n".length();

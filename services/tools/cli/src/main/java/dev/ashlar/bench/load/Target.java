@@ -6,7 +6,7 @@ public interface Target extends AutoCloseable {
     String name();
 
     /**
-     * Precomputes the requests for these keys and values. Called once per run, before any lane is made.
+     * Precomputes the requests for these keys and values. Called once per benchmark run, before {@link #lane}.
      *
      * @throws IllegalArgumentException when this target does not support the workload
      */

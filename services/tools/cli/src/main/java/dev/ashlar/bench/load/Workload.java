@@ -12,7 +12,7 @@ public enum Workload {
     MIXED(95),
     /** Writes every key once, in order, and ends. Used to populate a cluster before reading. */
     LOAD(0),
-    /** Transactions that check that {@value Payload#GROUP} keys with the same tag exist, and then put each of them. */
+    /** Transactions that check that {@value Payload#GROUP} keys of one shard exist, and then put each of them. */
     TXN(0),
     /** Acquires and releases an uncontended lock; the pair counts as one operation. */
     LOCK(0);
