@@ -115,7 +115,8 @@ class QuorumRiskTest {
                     null,
                     null,
                     List.of(),
-                    node(places.get(i)));
+                    node(places.get(i)),
+                    "");
             observations.onHeartbeat(state, id, beat, Fixtures.NOW);
         }
         return observations.snapshot();

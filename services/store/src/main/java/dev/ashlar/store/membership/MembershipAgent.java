@@ -428,7 +428,8 @@ final class MembershipAgent implements AutoCloseable {
         }
         long epoch = map.state().epoch();
         map.update(response);
-        if (map.seeding() == SeedState.RECEIVING || (map.seeding() == SeedState.COPYING && map.state().epoch() != epoch)) {
+        if (map.seeding() == SeedState.RECEIVING
+                || (map.seeding() == SeedState.COPYING && map.state().epoch() != epoch)) {
             hurriedNanos = System.nanoTime();
         }
         registration = new Registration(true, false, false, incarnation, coordinators.last(), "");
