@@ -1185,6 +1185,12 @@ paths:
           type: string
           minLength: 1
         description: cluster_id of GET /v1/cluster
+      - name: manifest
+        in: query
+        schema:
+          $ref: "#/components/schemas/Flag"
+        description: "For a backup, which needs no log reserve. The manifest of docs/backup-format.md\
+          \ follows"
       responses:
         "200":
           description: As docs/archive-format.md describes it
@@ -1193,6 +1199,135 @@ paths:
               schema:
                 type: string
                 format: binary
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+  /v1/seed:
+    get:
+      operationId: seedState
+      summary: "Whether a new cluster waits for a restore, and how far its seeding\
+        \ is"
+      tags:
+      - cluster
+      responses:
+        "200":
+          description: "The state of the seeding, and the number of shards that the\
+            \ cluster has or will have"
+          content:
+            application/json:
+              schema:
+                type: object
+                required:
+                - state
+                - shards
+                properties:
+                  state:
+                    type: string
+                    description: "forming, waiting, receiving, staged, copying, lost\
+                      \ or formed"
+                  shards:
+                    type: integer
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+    put:
+      operationId: seed
+      summary: "Starts a waiting cluster from a checkpoint, with its keys closed"
+      tags:
+      - cluster
+      parameters:
+      - name: mark
+        in: query
+        schema:
+          type: string
+        description: "For the restore Job, the value of the key ashlar/restored"
+      requestBody:
+        content:
+          application/octet-stream:
+            schema:
+              type: string
+              format: binary
+      responses:
+        "200":
+          description: "The state of the seeding, and the number of shards that the\
+            \ cluster has or will have"
+          content:
+            application/json:
+              schema:
+                type: object
+                required:
+                - state
+                - shards
+                properties:
+                  state:
+                    type: string
+                    description: "forming, waiting, receiving, staged, copying, lost\
+                      \ or formed"
+                  shards:
+                    type: integer
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+    delete:
+      operationId: declineSeed
+      summary: Lets a waiting cluster form empty
+      tags:
+      - cluster
+      responses:
+        "200":
+          description: "The state of the seeding, and the number of shards that the\
+            \ cluster has or will have"
+          content:
+            application/json:
+              schema:
+                type: object
+                required:
+                - state
+                - shards
+                properties:
+                  state:
+                    type: string
+                    description: "forming, waiting, receiving, staged, copying, lost\
+                      \ or formed"
+                  shards:
+                    type: integer
         "400":
           $ref: "#/components/responses/invalid"
         "401":
@@ -1416,6 +1551,8 @@ paths:
                   expiring_keys:
                     type: integer
                     format: int64
+                  backup:
+                    type: string
                   last_key:
                     type: string
                     description: In base64; empty on the last page

@@ -38,7 +38,7 @@ public final class StartCacheRecorder {
         this.caches = caches;
     }
 
-    /** Records the caches of the checkout in the working directory, unless they are fresh. */
+    /** Creates the JVM's ahead-of-time cache for each service of this checkout, unless it is newer than the jar. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Programs programs = Programs.find();
         List<StartCache> caches = Stream.of(Service.values())

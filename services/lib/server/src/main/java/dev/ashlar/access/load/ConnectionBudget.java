@@ -32,8 +32,8 @@ final class ConnectionBudget {
     static final long IDLE_NANOS = 2_000_000_000L;
 
     /**
-     * Maximum size of a port's overflow pool while memory is short. The pools of all ports together fit into the memory
-     * that ordinary connections must leave free.
+     * Number of extra connections that each port still accepts once the memory for connections is used up. Those of all
+     * ports together fit into the memory that is kept in reserve.
      */
     private static final int POOL_WITHOUT_MEMORY = 96;
 

@@ -37,7 +37,10 @@ record Descriptors(long limit, long open) {
         }
     }
 
-    /** Descriptors that ordinary connections leave free: for new files, outgoing connections and overflow pools. */
+    /**
+     * The number of file descriptors kept free for new files and outgoing connections. Once only these are left, each
+     * port accepts just a few more incoming connections; see {@link ConnectionBudget}.
+     */
     long reserve() {
         return Math.min(limit / 3, Limits.DESCRIPTORS_RESERVED_MAX);
     }
