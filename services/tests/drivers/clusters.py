@@ -198,14 +198,31 @@ class Ashlar(Cluster):
         self.command += ["--native"] if options.native else []
         self.dev: subprocess.Popen[bytes] | None = None
 
+    def spawn(self, **settings: str) -> None:
+        """Starts the processes with these environment variables, and does not wait for them."""
+        with (self.folder / "dev.log").open("w") as output:
+            self.dev = subprocess.Popen(self.command, env=os.environ | settings, stdout=output, stderr=output)
+
+    def ended(self) -> list[str]:
+        """A message for each process that has ended."""
+        has_ended = self.dev and self.dev.poll() is not None
+        return ["`ashlar dev` has ended:\n" + (self.folder / "dev.log").read_text()] if has_ended else []
+
+    def await_start(self, what: str, condition: Callable[[], object]) -> None:
+        until(what, lambda: self.ended() or condition(), 600)
+        if self.ended():
+            sys.exit("\n".join(self.ended()))
+
     def start(self) -> None:
-        log = self.folder / "dev.log"
-        with log.open("w") as output:
-            dev = self.dev = subprocess.Popen(self.command, stdout=output, stderr=subprocess.STDOUT)
-        until("the start of `ashlar dev`", lambda: dev.poll() is not None or "Ready after" in log.read_text(), 600)
-        if dev.poll() is not None:
-            sys.exit("`ashlar dev` has ended:\n" + log.read_text())
+        self.spawn()
+        self.await_start("the start of `ashlar dev`", lambda: "Ready after" in (self.folder / "dev.log").read_text())
         self.await_healthy()
+
+    def start_waiting(self) -> None:
+        """Starts a new cluster that forms no shard, and returns when it takes a checkpoint."""
+        self.spawn(ASHLAR_AWAIT_RESTORE="true")
+        seed = self.urls[0] + "/v1/seed"
+        self.await_start("a cluster that waits for a restore", lambda: json.loads(fetch(seed))["state"] == "waiting")
 
     def stop(self) -> None:
         if self.dev:

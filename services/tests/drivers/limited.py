@@ -43,28 +43,36 @@ def program(service: str, native: bool, heap_dump: Path) -> list[str]:
 
 
 class LimitedAshlar(Ashlar):
-    """Three stores and a coordinator on the ports of `ashlar dev`, each in a cgroup below `options.cgroup`."""
+    """Three stores and their coordinators on the ports of `ashlar dev`, each in a cgroup below `options.cgroup`."""
 
-    scheme = "https"
-
-    def __init__(self, options: argparse.Namespace, folder: Path) -> None:
-        super().__init__(options, folder, coordinators=1)
+    def __init__(self, options: argparse.Namespace, folder: Path, scheme: str = "https", coordinators: int = 1) -> None:
+        self.scheme = scheme
+        super().__init__(options, folder, coordinators=coordinators)
         self.options = options
         self.ca_file = folder / "tls/ca.crt"
         self.heap_dump = folder / "heap.hprof"
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self.cgroups: list[Path] = []
 
-    def start(self) -> None:
-        script = ROOT / "gitops/components/tls/make-certificates"
-        subprocess.run([script, self.ca_file.parent, "127.0.0.1"], check=True, stdout=subprocess.DEVNULL)
-        clusters.TLS.load_verify_locations(self.ca_file)
+    def spawn(self, **settings: str) -> None:
+        if self.scheme == "https":
+            script = ROOT / "gitops/components/tls/make-certificates"
+            subprocess.run([script, self.ca_file.parent, "127.0.0.1"], check=True, stdout=subprocess.DEVNULL)
+            clusters.TLS.load_verify_locations(self.ca_file)
+            settings["ASHLAR_TLS_DIR"] = str(self.ca_file.parent)
         self.data.mkdir()
         offset = self.options.offset
-        self.launch("coordinator", 0, offset + 100, ASHLAR_EXPECT=1, ASHLAR_EXPECT_STORES=len(self.servers))
+        urls = [f"{self.scheme}://127.0.0.1:{8180 + offset + i}" for i in self.coordinators]
+        settings["ASHLAR_COORDINATORS"] = ",".join(urls)
+        expected = {"ASHLAR_EXPECT": len(self.coordinators), "ASHLAR_EXPECT_STORES": len(self.servers)}
+        for i in self.coordinators:
+            self.launch("coordinator", i, offset + 100 + i, **expected, **settings)
         for i in self.servers:
-            self.launch("store", i, offset + i, ASHLAR_ETCD_PORT=2379 + offset + i)
-        clusters.until("a healthy cluster", lambda: self.ended() or self.is_healthy())
+            self.launch("store", i, offset + i, ASHLAR_ETCD_PORT=2379 + offset + i, **settings)
+
+    def start(self) -> None:
+        self.spawn()
+        self.await_start("a healthy cluster", self.is_healthy)
 
     def launch(self, service: str, ordinal: int, offset: int, **settings: object) -> None:
         name = f"{service}-{ordinal}"
@@ -73,9 +81,7 @@ class LimitedAshlar(Ashlar):
             dict.fromkeys(hosts, "127.0.0.1"),
             ASHLAR_NAME=name,
             ASHLAR_DATA_DIR=self.data / name,
-            ASHLAR_COORDINATORS=self.coordinator_url,
             ASHLAR_AUTH="off",
-            ASHLAR_TLS_DIR=self.ca_file.parent,
             ASHLAR_PEER_PORT=8090 + offset,
             QUARKUS_HTTP_PORT=8080 + offset,
             QUARKUS_MANAGEMENT_PORT=9000 + offset,
@@ -104,8 +110,8 @@ class LimitedAshlar(Ashlar):
         for process in self.processes.values():
             process.kill()
             process.wait()
-        for cgroup in self.cgroups:
-            cgroup.rmdir()
+        while self.cgroups:
+            self.cgroups.pop().rmdir()
 
     def pid_of(self, name: str) -> int:
         return self.processes[name].pid

@@ -25,8 +25,9 @@ from typing import Any
 
 import clusters
 from clusters import Ashlar, Etcd
+from limited import LimitedAshlar, own_cgroup
 
-PARTS = ["quiet", "failover", "recovery"]
+PARTS = ["quiet", "failover", "recovery", "checkpoint"]
 # A lost node is a frozen process whose kernel is silent too.
 FAULTS = {"killed": signal.SIGKILL, "lost": signal.SIGSTOP, "frozen": signal.SIGSTOP, "stopped": signal.SIGTERM}
 TIMEOUT_S = 7200  # of a load, a backup or a restore
@@ -57,6 +58,7 @@ class Outage:
     program: str
     options: argparse.Namespace
     command_line: Any = field(default=None, init=False)  # resource usage of the last `ashlar` command
+    is_loaded: bool = field(default=False, init=False)
 
     def quiet(self) -> Figures:
         before = self.cpu_seconds()
@@ -82,17 +84,14 @@ class Outage:
 
     def recovery(self) -> Figures:
         keys, file = str(self.options.mib * 512), self.cluster.folder / "backup"
-        yield "load, s", timed(lambda: self.run("fill", "-keys", keys))
-        time.sleep(20)
+        yield from self.load(keys)
         yield "before the backup: p99, ms", self.probed(lambda: time.sleep(10))["p99"]
         seen = self.probed(lambda: self.backup(str(file)))
         yield "backup, s", seen["seconds"]
         yield "during the backup: p99, ms", seen["p99"]
         yield "backup, MiB", file.stat().st_size / 2**20
         yield from self.peaks("load and backup")
-        self.cluster.stop()
-        shutil.rmtree(self.cluster.data)
-        os.sync()  # so that the restore does not wait for the write-back of the backup
+        self.lose_disks()
         yield "from empty disks to three serving replicas, s", timed(lambda: self.restore(str(file)))
         yield from self.peaks("restore")
         if self.command_line:
@@ -103,6 +102,42 @@ class Outage:
         yield "read and compare every value, s", timed(lambda: self.run("check", "-keys", keys))
         yield "the same as one list in pages of 500, s", timed(lambda: self.run("list", "-keys", keys))
         file.unlink()
+
+    def checkpoint(self) -> Figures:
+        """`backup --checkpoint` and its restore. etcd has only one kind of backup."""
+        keys, file = str(self.options.mib * 512), self.cluster.folder / "checkpoint"
+        yield from self.load(keys)
+        for _ in range(self.options.repeat):
+            file.unlink(missing_ok=True)
+            os.sync()
+            before = self.cpu_seconds()
+            seen = self.probed(lambda: self.backup(str(file), "--checkpoint"))
+            yield "checkpoint: backup, s", seen["seconds"]
+            yield "checkpoint: backup: p99, ms", seen["p99"]
+            yield "checkpoint: backup: CPU of the cluster, s", self.cpu_seconds() - before
+        yield "checkpoint, MiB", file.stat().st_size / 2**20
+        yield from self.peaks("checkpoint")
+        for _ in range(self.options.repeat):
+            self.lose_disks()
+            yield "seeding: empty disks to three replicas, s", timed(lambda: self.restore(str(file), seeds=True))
+            yield "seeding: CPU of the cluster, s", self.cpu_seconds()
+            if self.command_line:
+                yield "seeding: CPU of the command line, s", self.command_line.ru_utime + self.command_line.ru_stime
+            yield from self.peaks("seeding")
+        yield "seeding: read and compare every value, s", timed(lambda: self.run("check", "-keys", keys))
+        file.unlink()
+
+    def load(self, keys: str) -> Figures:
+        """Writes the values, unless an earlier part has written and restored them."""
+        if not self.is_loaded:
+            yield "load, s", timed(lambda: self.run("fill", "-keys", keys))
+            self.is_loaded = True
+        time.sleep(20)
+
+    def lose_disks(self) -> None:
+        self.cluster.stop()
+        shutil.rmtree(self.cluster.data)
+        os.sync()  # so that the restore does not wait for the write-back of the backup
 
     def peaks(self, phase: str) -> Figures:
         """The highest resident memory of each process since its start. That of etcd includes its mapped file."""
@@ -144,17 +179,18 @@ class Outage:
         time.sleep(5)
         return seen
 
-    def backup(self, file: str) -> None:
+    def backup(self, file: str, *options: str) -> None:
         if isinstance(self.cluster, Ashlar):
-            self.ashlar("-e", self.cluster.urls[0], "backup", *shlex.split(self.options.backup_args), file)
+            self.ashlar("-e", self.cluster.urls[0], "backup", *options, *shlex.split(self.options.backup_args), file)
         else:
             command = [self.options.etcd + "ctl", "--endpoints", self.cluster.endpoints[0], "snapshot", "save", file]
             subprocess.run(command, check=True, stdout=sys.stderr, timeout=TIMEOUT_S)
 
-    def restore(self, file: str) -> None:
+    def restore(self, file: str, seeds: bool = False) -> None:
         cluster = self.cluster
         if isinstance(cluster, Ashlar):
-            print(f"the empty cluster has started in {timed(cluster.start):.1f} s", file=sys.stderr)
+            start = cluster.start_waiting if seeds else cluster.start
+            print(f"the empty cluster has started in {timed(start):.1f} s", file=sys.stderr)
             self.ashlar("-e", cluster.urls[0], "restore", file)
             cluster.await_healthy()
             return
@@ -196,28 +232,40 @@ class Outage:
         return ticks / os.sysconf("SC_CLK_TCK")
 
 
+def new_cluster(system: str, options: argparse.Namespace, folder: Path) -> Ashlar | Etcd:
+    if system == "etcd":
+        return Etcd(options, folder)
+    return LimitedAshlar(options, folder, "http", coordinators=3) if options.limit_memory else Ashlar(options, folder)
+
+
 def main(work: Path) -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("parts", nargs="*", help="default: " + " ".join(PARTS))
     parser.add_argument("--cli", help="another command for backup and restore, such as the native command line")
-    parser.add_argument("--mib", type=int, default=1024, help="size of the values in the part recovery")
+    parser.add_argument("--mib", type=int, default=1024, help="size of the values in recovery and checkpoint")
     parser.add_argument("--rounds", type=int, default=3, help="of each fault; the median counts")
     parser.add_argument("--runs", type=int, default=1, help="of the parts, each on a new cluster; the median counts")
+    parser.add_argument("--repeat", type=int, default=1, help="backups and restores in checkpoint, of one load")
+    parser.add_argument("--limit-memory", action="store_true", help="of Ashlar's servers, as the manifests do")
+    parser.add_argument("--cgroup", type=Path, default=own_cgroup(), help="a writable cgroup, for --limit-memory")
     parser.add_argument("--backup-args", default="", help="further options of `ashlar backup`")
     options = clusters.parse_options(parser, offset=8500)
     if not set(options.parts) <= set(PARTS):
         parser.error("the parts are: " + " ".join(PARTS))
-    if min(options.rounds, options.runs) < 1:
-        parser.error("--rounds and --runs must be at least 1")
+    if min(options.rounds, options.runs, options.repeat) < 1:
+        parser.error("--rounds, --runs and --repeat must be at least 1")
+    if options.limit_memory and "failover" in (options.parts or PARTS):
+        parser.error("--limit-memory restarts no server, so name the parts, without failover")
     program = clusters.build_go(clusters.BENCHMARK_CLIENTS / "outage", work)
 
     samples: dict[str, dict[str, list[float]]] = {}
     for system in clusters.systems(options) * options.runs:
-        cluster = Ashlar(options, work / system) if system == "ashlar" else Etcd(options, work / system)
+        cluster = new_cluster(system, options, work / system)
+        outage = Outage(cluster, program, options)
         with cluster.running():
             time.sleep(clusters.SETTLE_S)
             for part in options.parts or PARTS:
-                for name, figure in getattr(Outage(cluster, program, options), part)():
+                for name, figure in getattr(outage, part)():
                     samples.setdefault(name, {}).setdefault(system, []).append(figure)
                     print(f"{system}: {name}: {figure:.1f}", file=sys.stderr, flush=True)
         shutil.rmtree(cluster.folder)
