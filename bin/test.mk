@@ -1,6 +1,6 @@
 # The suites of `make test SUITE=...`, which docs/testing.md describes: included by the Makefile.
 
-TEST_SUITES := default all rest modules acceptance quick faults partial-faults campaigns operations release old-release histories contract example etcd etcd-long etcd-programs native dist fresh
+TEST_SUITES := default all rest modules acceptance quick faults partial-faults campaigns checkpoints operations release old-release histories contract example etcd etcd-long etcd-programs native dist fresh
 .PHONY: $(TEST_SUITES:%=test-%) test-measure drills
 
 CLEAR_REPORTS = @rm -rf services/*/target/surefire-reports services/*/*/target/surefire-reports
@@ -63,6 +63,10 @@ test-partial-faults: $(PROGRAMS)
 test-campaigns: build
 	$(CLEAR_REPORTS)
 	$(call tagged,campaign)
+
+test-checkpoints: $(PROGRAMS)
+	$(CLEAR_REPORTS)
+	$(call tagged,checkpoints,$(ON_NATIVE))
 
 test-operations: build
 	$(CLEAR_REPORTS)

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import org.awaitility.Awaitility;
@@ -63,23 +64,31 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Starts a cluster with changed settings for its processes. */
     public static LocalCluster start(String name, ClusterSize size, Settings settings) {
+        return start(name, size, settings, cluster -> {
+            cluster.awaitLeaders();
+            // Native stores are ready before the last coordinator has found its group.
+            cluster.await("every coordinator to know their leader", () -> cluster.coordinators().stream()
+                    .allMatch(cluster::knowsLeader));
+        });
+    }
+
+    /** Starts a cluster, and returns after {@code awaitStart}. For clusters that do not form their shards. */
+    public static LocalCluster start(
+            String name, ClusterSize size, Settings settings, Consumer<LocalCluster> awaitStart) {
         try {
-            return start(name, size, Files.createTempDirectory("ashlar-" + name + "-"), settings);
+            Path data = Files.createTempDirectory("ashlar-" + name + "-");
+            return start(create(name, size, data, settings), awaitStart);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static LocalCluster start(String name, ClusterSize size, Path data, Settings settings) {
-        LocalCluster cluster = create(name, size, data, settings);
+    private static LocalCluster start(LocalCluster cluster, Consumer<LocalCluster> awaitStart) {
         // A shared cluster, or that of an interrupted test, ends with the JVM.
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(cluster::destroy));
         try {
             cluster.processes.forEach(ServerProcess::start);
-            cluster.awaitLeaders();
-            // Native stores are ready before the last coordinator has found its group.
-            cluster.await("every coordinator to know their leader", () -> cluster.coordinators().stream()
-                    .allMatch(cluster::knowsLeader));
+            awaitStart.accept(cluster);
             return cluster;
         } catch (RuntimeException | Error e) {
             cluster.destroy();

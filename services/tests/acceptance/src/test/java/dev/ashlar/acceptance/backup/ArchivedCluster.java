@@ -64,6 +64,11 @@ final class ArchivedCluster implements AutoCloseable {
         }
     }
 
+    /** Adds SeaweedFS to a running cluster with the log reserve. {@link #close} closes that cluster too. */
+    static ArchivedCluster of(LocalCluster cluster, Path directory) throws IOException {
+        return new ArchivedCluster(SeaweedFs.start(Files.createDirectory(directory.resolve("s3"))), cluster, directory);
+    }
+
     /** The settings of the command line for the bucket and the cluster. */
     Map<String, String> environment() {
         Map<String, String> environment = new HashMap<>(s3.environment());

@@ -1,6 +1,9 @@
 package dev.ashlar.acceptance.backup;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,8 +14,12 @@ import java.util.stream.Stream;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
 import dev.ashlar.acceptance.cluster.ServiceCommand;
+import dev.ashlar.cli.Main;
+import dev.ashlar.cli.Terminal;
 import dev.ashlar.launch.Programs;
 import dev.ashlar.launch.Service;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * The command line as users run it: the jar, or the native executable in tests of native executables. Blocks until the
@@ -20,7 +27,13 @@ import dev.ashlar.launch.Service;
  */
 public final class AshlarCli {
     /** The exit code of a command, and its standard output and error together. */
-    public record Ran(int exit, String output) {}
+    public record Ran(int exit, String output) {
+        /** The output of a command that must have this exit code. */
+        public String ends(int expected) {
+            assertThat(exit).as(output).isEqualTo(expected);
+            return output;
+        }
+    }
 
     private AshlarCli() {}
 
@@ -38,7 +51,7 @@ public final class AshlarCli {
                 arguments);
     }
 
-    private static String urls(List<ServerProcess> processes) {
+    static String urls(List<ServerProcess> processes) {
         return String.join(
                 ",", processes.stream().map(process -> process.ports().url()).toList());
     }
@@ -82,8 +95,21 @@ public final class AshlarCli {
         return run(builder(environment, arguments));
     }
 
+    /** The same in this JVM, which saves the start of another. A native command runs as a process. */
+    static Ran runInProcess(Map<String, String> environment, Object... arguments) {
+        if (Boolean.getBoolean("ashlar.acceptance.native")) {
+            return run(environment, arguments);
+        }
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(output, true, StandardCharsets.UTF_8);
+        int exit = Main.run(
+                new Terminal(InputStream.nullInputStream(), out, out, environment, false),
+                Stream.of(arguments).map(Object::toString).toArray(String[]::new));
+        return new Ran(exit, output.toString(StandardCharsets.UTF_8));
+    }
+
     /** Runs a command of the Kubernetes Jobs, as the image of the store does. */
-    static Ran runJob(Map<String, String> environment, Object... arguments) {
+    public static Ran runJob(Map<String, String> environment, Object... arguments) {
         ProcessBuilder builder = new ProcessBuilder(storeProgram(arguments)).redirectErrorStream(true);
         setEnvironment(builder, environment);
         return run(builder);

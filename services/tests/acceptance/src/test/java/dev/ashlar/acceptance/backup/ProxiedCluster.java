@@ -1,9 +1,6 @@
 package dev.ashlar.acceptance.backup;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -22,8 +19,6 @@ import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.Settings;
 import dev.ashlar.acceptance.etcd.HostClient;
 import dev.ashlar.backup.job.JobCommand;
-import dev.ashlar.cli.Main;
-import dev.ashlar.cli.Terminal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -55,14 +50,7 @@ final class ProxiedCluster implements AutoCloseable {
     Ran ashlar(String line) {
         String[] words =
                 Stream.of(line.split(" +")).map(word -> word.replace("'", "")).toArray(String[]::new);
-        Map<String, String> environment = Map.of("ASHLAR_ENDPOINT", proxy.url());
-        if (IS_NATIVE) {
-            return AshlarCli.run(environment, (Object[]) words);
-        }
-        ByteArrayOutputStream output = new ByteArrayOutputStream();
-        PrintStream out = new PrintStream(output, true, UTF_8);
-        int exit = Main.run(new Terminal(InputStream.nullInputStream(), out, out, environment, false), words);
-        return new Ran(exit, output.toString(UTF_8));
+        return AshlarCli.runInProcess(Map.of("ASHLAR_ENDPOINT", proxy.url()), (Object[]) words);
     }
 
     /** The output of a command that must have this exit code. */

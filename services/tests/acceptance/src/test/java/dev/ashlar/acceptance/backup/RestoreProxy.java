@@ -65,6 +65,11 @@ public final class RestoreProxy implements AutoCloseable {
         at("", 0, () -> Fate.PASSES);
     }
 
+    /** Fails all further requests. */
+    synchronized void cut() {
+        isBroken = true;
+    }
+
     public synchronized boolean isBroken() {
         return isBroken;
     }

@@ -1,6 +1,7 @@
 package dev.ashlar.acceptance.release;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +86,32 @@ class RestoreAcrossReleasesTest {
             Path again = directory.resolve("again.backup");
             succeeds(ashlar(!isOldCli, http.url(), "backup", again));
             succeeds(ashlar(isOldCli, http.url(), "backup", "--verify", again));
+            if (release.equals(Release.LAST) && isOldStore && isOldCli) {
+                theOldCommandLineRefusesACheckpoint(http.url());
+            } else if (release.equals(Release.LAST) && isOldCli) {
+                oldStoresMakeNoCheckpoint(http.url());
+            }
         }
+    }
+
+    private void theOldCommandLineRefusesACheckpoint(String store) throws Exception {
+        Path checkpoint = directory.resolve("checkpoint.backup");
+        succeeds(ashlar(false, store, "backup", "--checkpoint", checkpoint));
+
+        assertThat(ashlar(true, store, "restore", checkpoint).ends(3)).contains("version 2", "nothing was sent");
+    }
+
+    /** The command fails, and the Job writes a logical backup instead. */
+    private void oldStoresMakeNoCheckpoint(String store) throws Exception {
+        Path folder = Files.createDirectory(directory.resolve("job"));
+
+        Ran command = ashlar(false, store, "backup", "--checkpoint", folder.resolve("checkpoint.backup"));
+        Ran job = AshlarCli.runJob(Map.of("ASHLAR_STORE_URL", store, "ASHLAR_CHECKPOINT", "true"), "backup", folder);
+
+        assertThat(command.ends(3)).contains("--checkpoint");
+        assertThat(job.ends(0)).contains("logical");
+        assertThat(folder.toFile().listFiles()).hasSize(1);
+        succeeds(ashlar(true, store, "backup", "--verify", folder.toFile().listFiles()[0]));
     }
 
     @Test
