@@ -138,7 +138,7 @@ class CheckpointConversionTest {
 
         Ran refused = new Ran(command.start().waitFor(), Files.readString(output));
 
-        assertThat(refused.ends(3)).contains("checkpoint").containsIgnoringCase("nothing was changed");
+        assertThat(refused.ends(3)).contains("needs the store's program", "nothing was sent");
         assertThat(source.apis().keyspaces()).doesNotContainKey("none");
     }
 

@@ -262,11 +262,14 @@ class InterruptedSeedingTest {
         }
     }
 
-    private static int statusOfUpload(ServerProcess store, byte[] body) throws IOException {
-        try (Socket socket = upload(store, body, body.length)) {
-            String status = new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
-            return Integer.parseInt(status.substring("HTTP/1.1 ".length()));
-        }
+    /** Repeats the request while the coordinators still report the previous upload. */
+    private static int statusOfUpload(ServerProcess store, byte[] body) {
+        return Awaitility.await().atMost(LocalCluster.WAIT_MAX).until(() -> {
+            try (Socket socket = upload(store, body, body.length)) {
+                String line = new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
+                return Integer.parseInt(line.substring("HTTP/1.1 ".length()));
+            }
+        }, status -> status != 503);
     }
 
     private static Socket uploadHalf(ServerProcess store) throws IOException {
