@@ -155,7 +155,8 @@ final class AwkwardData {
             String name = bytes(key.path("key"));
             if (isCompared(name)) {
                 // A logical restore does not keep the revisions of a key with a TTL.
-                String revisions = name.equals("ttl/hour") ? "" : fields(key, "create_revision", "mod_revision", "version");
+                String revisions =
+                        name.equals("ttl/hour") ? "" : fields(key, "create_revision", "mod_revision", "version");
                 seen.add(" etcd " + keyAndValue(name, key) + fields(key, "lease") + revisions);
             }
         }
@@ -209,7 +210,8 @@ final class AwkwardData {
     /** Checks that a restore has discarded history, locks and idempotency keys. Changes only revisions. */
     void checkPastIsGone(BothApis store) {
         Http http = store.http();
-        cursors.forEach((watch, cursor) -> http.send("GET", watch + "?from=" + cursor, "").is(410));
+        cursors.forEach((watch, cursor) ->
+                http.send("GET", watch + "?from=" + cursor, "").is(410));
         assertThat(http.get("/v1/history?key=http/deleted").path("items")).isEmpty();
         for (String keyspace : List.of("default", "team")) {
             HostClient client = new HostClient(keyspace);

@@ -87,7 +87,8 @@ class BothKindsOfBackupTest {
                     .hasSize(12);
             Unavailable.retry("the data", () -> assertThat(AwkwardData.visible(target.apis()))
                     .containsExactlyElementsOf(saved));
-            assertThat(AshlarCli.runJob(target.environment(), "restore", checkpoint()).ends(0))
+            assertThat(AshlarCli.runJob(target.environment(), "restore", checkpoint())
+                            .ends(0))
                     .contains("restored already");
         }
     }
@@ -137,8 +138,8 @@ class BothKindsOfBackupTest {
     }
 
     private void checkRestored(CheckpointCluster target) {
-        Unavailable.retry("the data", () -> assertThat(AwkwardData.visible(target.apis()))
-                .containsExactlyElementsOf(saved));
+        Unavailable.retry(
+                "the data", () -> assertThat(AwkwardData.visible(target.apis())).containsExactlyElementsOf(saved));
         data.checkPastIsGone(target.apis());
         ledger.readAndWrite(target.apis());
     }

@@ -56,10 +56,13 @@ class CheckpointConversionTest {
         converting(source, "restore", checkpoint, "--only-keyspace", "team", "--as", "copy")
                 .ends(0);
         assertThat(AwkwardData.visible(source.apis(), "copy")).containsExactlyElementsOf(savedTeam);
-        source.apis().http().send("DELETE", "/v1/keyspaces/copy/kv?prefix=spread/", "").is(200);
+        source.apis()
+                .http()
+                .send("DELETE", "/v1/keyspaces/copy/kv?prefix=spread/", "")
+                .is(200);
 
-        Ran prefix =
-                converting(source, "restore", checkpoint, "--only-keyspace", "team", "--as", "copy", "--prefix", "spread/");
+        Ran prefix = converting(
+                source, "restore", checkpoint, "--only-keyspace", "team", "--as", "copy", "--prefix", "spread/");
 
         assertThat(prefix.ends(0)).contains("restored 12 keys");
         source.apis().http().send("DELETE", "/v1/keyspaces/copy", "").is(204);
@@ -130,7 +133,11 @@ class CheckpointConversionTest {
         Path jar = LocalCluster.home().resolve("services/tools/cli/target/ashlar.jar");
         Path output = scratch.resolve("output");
         ProcessBuilder command = new ProcessBuilder(
-                        Programs.java().toString(), "-XX:TieredStopAtLevel=1", "-Dashlar.home=" + scratch, "-jar", jar.toString())
+                        Programs.java().toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Dashlar.home=" + scratch,
+                        "-jar",
+                        jar.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         command.command().addAll(List.of("restore", checkpoint.toString(), "--only-keyspace", "team", "--as", "none"));
@@ -162,7 +169,10 @@ class CheckpointConversionTest {
     void aCheckpointCannotLeaveOutAnUnfinishedRestore() {
         Path file = scratch.resolve("refused.backup");
         source.apis().http().send("PUT", "/v1/keyspaces/stuck", "").is(200);
-        source.apis().http().send("POST", "/v1/keyspaces/stuck/rows?backup=b", "").is(204);
+        source.apis()
+                .http()
+                .send("POST", "/v1/keyspaces/stuck/rows?backup=b", "")
+                .is(204);
         try {
             assertThat(source.ashlar("backup", "--checkpoint", file).ends(3)).contains("stuck");
             source.ashlar("backup", "--checkpoint", file, "--exclude-keyspaces", "stuck")

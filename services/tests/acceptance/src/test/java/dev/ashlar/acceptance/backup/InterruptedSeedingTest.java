@@ -134,7 +134,8 @@ class InterruptedSeedingTest {
         for (Step step : Step.values()) {
             for (Victim victim : Victim.values()) {
                 if ((step + "/" + victim).matches(KILLS)) {
-                    kills.add(Arguments.of(step, victim, Client.values()[(shift + step.ordinal() + victim.ordinal()) % 2]));
+                    kills.add(Arguments.of(
+                            step, victim, Client.values()[(shift + step.ordinal() + victim.ordinal()) % 2]));
                 }
             }
         }
@@ -195,18 +196,20 @@ class InterruptedSeedingTest {
     }
 
     private static void restart(CheckpointCluster target, Victim victim) {
-        List<ServerProcess> victims = switch (victim) {
-            case CLIENT -> List.of();
-            case STORE -> List.of(target.store());
-            case COORDINATOR -> {
-                target.cluster().await("a leading coordinator", () -> target.view().isPresent());
-                String leader = target.view().map(ClusterView::source).orElseThrow();
-                yield List.of(target.cluster().coordinators().stream()
-                        .filter(coordinator -> leader.startsWith(coordinator.name()))
-                        .findFirst()
-                        .orElseThrow());
-            }
-        };
+        List<ServerProcess> victims =
+                switch (victim) {
+                    case CLIENT -> List.of();
+                    case STORE -> List.of(target.store());
+                    case COORDINATOR -> {
+                        target.cluster().await("a leading coordinator", () -> target.view()
+                                .isPresent());
+                        String leader = target.view().map(ClusterView::source).orElseThrow();
+                        yield List.of(target.cluster().coordinators().stream()
+                                .filter(coordinator -> leader.startsWith(coordinator.name()))
+                                .findFirst()
+                                .orElseThrow());
+                    }
+                };
         victims.forEach(ServerProcess::kill);
         victims.forEach(ServerProcess::start);
         victims.forEach(target.cluster()::awaitReady);
@@ -264,12 +267,17 @@ class InterruptedSeedingTest {
 
     /** Repeats the request while the coordinators still report the previous upload. */
     private static int statusOfUpload(ServerProcess store, byte[] body) {
-        return Awaitility.await().atMost(LocalCluster.WAIT_MAX).until(() -> {
-            try (Socket socket = upload(store, body, body.length)) {
-                String line = new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
-                return Integer.parseInt(line.substring("HTTP/1.1 ".length()));
-            }
-        }, status -> status != 503);
+        return Awaitility.await()
+                .atMost(LocalCluster.WAIT_MAX)
+                .until(
+                        () -> {
+                            try (Socket socket = upload(store, body, body.length)) {
+                                String line =
+                                        new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
+                                return Integer.parseInt(line.substring("HTTP/1.1 ".length()));
+                            }
+                        },
+                        status -> status != 503);
     }
 
     private static Socket uploadHalf(ServerProcess store) throws IOException {
@@ -278,7 +286,8 @@ class InterruptedSeedingTest {
     }
 
     private static Socket upload(ServerProcess store, byte[] sent, int announced) throws IOException {
-        Socket socket = new Socket(InetAddress.getLoopbackAddress(), store.ports().http());
+        Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), store.ports().http());
         socket.setSoTimeout((int) LocalCluster.WAIT_MAX.toMillis());
         String head = "PUT /v1/seed HTTP/1.1\r\nHost: store\r\nContent-Length: " + announced + "\r\n\r\n";
         socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
@@ -306,7 +315,10 @@ class InterruptedSeedingTest {
         }
         assertThat(target.apis().lock("later")).isGreaterThan(sourceToken);
         if (client == Client.JOB) {
-            assertThat(target.apis().http().send("GET", "/v1/kv/ashlar/restored", "").body())
+            assertThat(target.apis()
+                            .http()
+                            .send("GET", "/v1/kv/ashlar/restored", "")
+                            .body())
                     .startsWith("done " + file().getFileName());
         }
     }

@@ -34,7 +34,8 @@ final class RevisionLedger {
     private void read(BothApis store) {
         store.list("/v1/kv").forEach(item -> names("ETag", item, "revision"));
         for (String keyspace : AwkwardData.OPEN_KEYSPACES) {
-            store.list("/v1/keyspaces/" + keyspace + "/kv").forEach(item -> names("ETag " + keyspace, item, "revision"));
+            store.list("/v1/keyspaces/" + keyspace + "/kv")
+                    .forEach(item -> names("ETag " + keyspace, item, "revision"));
             store.etcd(keyspace, "kv/range", BothApis.ALL_KEYS)
                     .path("kvs")
                     .forEach(key -> names("etcd " + keyspace, key, "mod_revision"));

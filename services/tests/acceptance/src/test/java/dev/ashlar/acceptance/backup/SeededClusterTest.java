@@ -46,7 +46,8 @@ class SeededClusterTest {
     void clientsSeeNothingUntilAllVotersExist() {
         try (CheckpointCluster target = CheckpointCluster.waiting("seeded-closed", ClusterSize.ONE_COORDINATOR)) {
             assertThat(problems(target)).contains("waiting for a restore");
-            assertThat(target.ashlar("restore", checkpoint, "--dry-run").ends(0)).containsIgnoringCase("seed");
+            assertThat(target.ashlar("restore", checkpoint, "--dry-run").ends(0))
+                    .containsIgnoringCase("seed");
             assertThat(CheckpointCluster.seedState(target.store())).isEqualTo("waiting");
             checkRefuses(target.apis());
             ServerProcess late = target.cluster().stores().getLast();
@@ -121,10 +122,12 @@ class SeededClusterTest {
             target.cluster().loseDisk(target.store());
             target.cluster().stores().forEach(ServerProcess::start);
 
-            target.cluster().await("the status to name the loss", () -> problems(target).contains("empty disks"));
+            target.cluster()
+                    .await("the status to name the loss", () -> problems(target).contains("empty disks"));
             assertThat(restore.join().exit()).isNotZero();
             assertThat(target.ashlar("restore", "--resume", checkpoint).ends(3)).contains("empty disks");
-            assertThat(AshlarCli.runJob(target.environment(), "restore", checkpoint).ends(3))
+            assertThat(AshlarCli.runJob(target.environment(), "restore", checkpoint)
+                            .ends(3))
                     .contains("empty disks");
             target.cluster().stores().forEach(store -> checkRefuses(new BothApis(store)));
             target.replaceDisks();
@@ -179,11 +182,13 @@ class SeededClusterTest {
     }
 
     private static void checkThatAFollowerSentIt(CheckpointCluster source) {
-        Http coordinator = new Http(source.cluster().coordinators().getFirst().ports().url(), "");
-        Supplier<List<String>> senders = () -> coordinator.get("/v1/events?after=0&limit=1000").findParents("kind").stream()
-                .filter(event -> event.path("kind").asText().equals("backup_sent"))
-                .map(event -> event.path("subject").asText())
-                .toList();
+        Http coordinator =
+                new Http(source.cluster().coordinators().getFirst().ports().url(), "");
+        Supplier<List<String>> senders =
+                () -> coordinator.get("/v1/events?after=0&limit=1000").findParents("kind").stream()
+                        .filter(event -> event.path("kind").asText().equals("backup_sent"))
+                        .map(event -> event.path("subject").asText())
+                        .toList();
         source.cluster().await("the backup's event", () -> !senders.get().isEmpty());
         assertThat(senders.get().getFirst())
                 .startsWith("store-")
@@ -200,9 +205,11 @@ class SeededClusterTest {
         target.cluster().loseDisk(target.store());
         target.store().start();
         target.cluster()
-                .await("a replica on the new disk", () -> target.voters() == 3
-                        && target.replicas().stream()
-                                .noneMatch(replica -> replica.store().equals(disk)));
+                .await(
+                        "a replica on the new disk",
+                        () -> target.voters() == 3
+                                && target.replicas().stream()
+                                        .noneMatch(replica -> replica.store().equals(disk)));
         target.cluster().awaitFullyReplicated();
         checkData(target);
     }
