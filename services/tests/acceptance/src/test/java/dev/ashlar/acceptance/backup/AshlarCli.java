@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import dev.ashlar.acceptance.cluster.LocalCluster;
@@ -106,6 +108,11 @@ public final class AshlarCli {
                 new Terminal(InputStream.nullInputStream(), out, out, environment, false),
                 Stream.of(arguments).map(Object::toString).toArray(String[]::new));
         return new Ran(exit, output.toString(StandardCharsets.UTF_8));
+    }
+
+    /** Runs a command on a thread of its own. In the common pool it would block {@link Process#onExit}. */
+    static CompletableFuture<Ran> inBackground(Supplier<Ran> command) {
+        return CompletableFuture.supplyAsync(command, Thread.ofPlatform().daemon()::start);
     }
 
     /** Runs a command of the Kubernetes Jobs, as the image of the store does. */

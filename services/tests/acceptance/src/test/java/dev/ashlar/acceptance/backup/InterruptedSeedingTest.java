@@ -173,13 +173,13 @@ class InterruptedSeedingTest {
             throws IOException {
         String store = target.store().ports().url();
         if (victim != Victim.CLIENT) {
-            CompletableFuture<Ran> running = CompletableFuture.supplyAsync(() -> restore(client, store));
+            CompletableFuture<Ran> running = AshlarCli.inBackground(() -> restore(client, store));
             await(target, step);
             restart(target, victim);
             return running.join();
         }
         try (RestoreProxy proxy = new RestoreProxy(store)) {
-            CompletableFuture<Ran> running = CompletableFuture.supplyAsync(() -> restore(client, proxy.url()));
+            CompletableFuture<Ran> running = AshlarCli.inBackground(() -> restore(client, proxy.url()));
             await(target, step);
             proxy.cut();
             return running.join();

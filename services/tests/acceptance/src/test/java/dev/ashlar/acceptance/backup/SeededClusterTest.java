@@ -54,7 +54,7 @@ class SeededClusterTest {
             CompletableFuture<Ran> restore;
 
             try (ServerProcess _ = withoutDiskSpace(late)) {
-                restore = CompletableFuture.supplyAsync(() -> target.ashlar("restore", checkpoint));
+                restore = AshlarCli.inBackground(() -> target.ashlar("restore", checkpoint));
                 target.cluster().await("two voters", () -> target.voters() == 2);
             }
 
@@ -114,7 +114,7 @@ class SeededClusterTest {
             CompletableFuture<Ran> restore;
             try (ServerProcess _ = withoutDiskSpace(others.getFirst());
                     ServerProcess _ = withoutDiskSpace(others.getLast())) {
-                restore = CompletableFuture.supplyAsync(() -> target.ashlar("restore", checkpoint));
+                restore = AshlarCli.inBackground(() -> target.ashlar("restore", checkpoint));
                 target.cluster().await("the first voter", () -> target.voters() == 1);
                 target.store().kill();
             }
