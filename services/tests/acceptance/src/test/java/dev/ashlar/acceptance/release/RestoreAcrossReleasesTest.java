@@ -98,7 +98,8 @@ class RestoreAcrossReleasesTest {
         Path checkpoint = directory.resolve("checkpoint.backup");
         succeeds(ashlar(false, store, "backup", "--checkpoint", checkpoint));
 
-        assertThat(ashlar(true, store, "restore", checkpoint).ends(3)).contains("version 2", "nothing was sent");
+        assertThat(ashlar(true, store, "restore", checkpoint).ends(3))
+                .contains("nothing was sent", "format 2", "restore it with a newer version");
     }
 
     /** The command fails, and the Job writes a logical backup instead. */
