@@ -187,4 +187,5 @@ drills: jdk
 	JAVA_HOME="$(JDK)" NATIVE=$(NATIVE) ENVIRONMENT=$(or $(ENVIRONMENT),partitioned) services/tests/e2e/run --report $$(cd services/tests/e2e/drills && ls -1 *.sh | sed 's/\.sh$$//' | sort -u | grep -vxFf order | cat order - | grep -v '^#')
 
 drill-%: jdk
-	JAVA_HOME="$(JDK)" NATIVE=$(NATIVE) ENVIRONMENT=$(or $(ENVIRONMENT),partitioned) services/tests/e2e/run first-sync $*
+	JAVA_HOME="$(JDK)" NATIVE=$(NATIVE) ENVIRONMENT=$(or $(ENVIRONMENT),$(shell sed -n 's/^. Environment: //p' services/tests/e2e/drills/$*.sh),partitioned) \
+	  services/tests/e2e/run first-sync $*

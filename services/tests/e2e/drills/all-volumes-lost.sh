@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2154 # sourced by ../run
 # The steps of gitops/overlays/recovery/README.md: a cluster loses all volumes but that of the backups, and the overlay
 # `recovery` forms a new cluster and fills it. The end of the recovery restarts no pod.
+# Environment: overlays/rolling
 [[ $ENVIRONMENT == overlays/* ]] || { not_run "it needs ENVIRONMENT=overlays/rolling"; return 0; }
 cluster_id() { cluster_view | grep -o '"cluster_id":"[^"]*"' | sed -n 1p; }
 client_up

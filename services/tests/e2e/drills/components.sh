@@ -1,5 +1,5 @@
-# The components zone-spread and monitoring come by a push into an environment that serves, stay Synced and Healthy (STEADY_S seconds,
-# ten minutes unless told) and go by another: no request fails. Monitoring opens the metrics to the namespace `monitoring` alone.
+# The component monitoring comes by a push into a cluster that serves, stays Synced and Healthy (STEADY_S seconds,
+# ten minutes unless told) and goes by another: no request fails. Monitoring opens the metrics to the namespace `monitoring` alone.
 operator_definitions || { not_run "this cluster does not know the Prometheus operator's definitions"; return 0; }
 client_up
 plain=$(head_commit)
@@ -12,10 +12,8 @@ scraped() { local answer; answer=$(scrape "$1"); [ "$answer" = "$2" ] || { echo 
 scraped monitoring 000 || die "metrics are open before the component is there"
 load_start components
 began=$(now_ms)
-add_component coordinator zone-spread
-add_component store zone-spread
 add_component store monitoring
-push "Components zone-spread and monitoring"
+push "Component monitoring"
 wait_services
 seen "Synced and Healthy $(ms_since "$began") after the push"
 eventually 60 "the namespace monitoring reads the metrics" scraped monitoring 200
@@ -24,9 +22,8 @@ seen "metrics: 200 for the namespace monitoring, no connection from $client_name
 port=$(kn get podmonitor ashlar -o 'jsonpath={.spec.podMetricsEndpoints[0].port}')
 for pod in $(kn get pods -l app.kubernetes.io/part-of=ashlar -o 'jsonpath={.items[*].metadata.name}'); do
   [ "$(pod_field "$pod" "{.spec.containers[*].ports[?(@.name==\"$port\")].containerPort}")" = 9000 ] || die "$pod has no port $port for its PodMonitor"
-  [[ $(pod_field "$pod" '{.spec.topologySpreadConstraints[*].topologyKey}') == *topology.kubernetes.io/zone* ]] || die "$pod is not spread over zones"
 done
-seen "$(kn get prometheusrule ashlar -o 'jsonpath={.spec.groups[0].rules[*].alert}' | wc -w) alerts; the PodMonitor's port is that of every pod; every pod is spread over zones"
+seen "$(kn get prometheusrule ashlar -o 'jsonpath={.spec.groups[0].rules[*].alert}' | wc -w) alerts; the PodMonitor's port is that of every pod"
 stays_steady "${STEADY_S:-600}"
 began=$(now_ms)
 revert_to "$plain" "Without them"

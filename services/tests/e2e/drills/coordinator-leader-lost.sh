@@ -1,7 +1,7 @@
 # The coordinator that leads is killed: another one takes over, and clients notice nothing.
 client_up
 leader() {
-  k get --raw "/api/v1/namespaces/$namespace/services/coordinator:http/proxy/v1/cluster" |
+  cluster_view |
     grep -o '"name":"coordinator-[0-9]","http_address":"[^"]*","leader":true' | sed 's/"name":"\([^"]*\)".*/\1/'
 }
 old=$(leader)

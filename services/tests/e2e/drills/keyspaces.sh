@@ -11,9 +11,7 @@ count() { # HOST NUMBER: the keyspace of that host has so many keys that begin w
 
 mkdir -p "$(deployed)/bin"
 cp bin/keyspace bin/manifests.sh "$(deployed)/bin/"
-add_component store etcd
-add_component store keyspaces
-"$(deployed)/bin/keyspace" team-a 64MiB > /dev/null
+add_keyspace team-a 64MiB > /dev/null
 began=$(now_ms)
 push "An etcd for team A"
 wait_services
@@ -25,7 +23,7 @@ feed_client "cat > /tmp/puts.sh" << 'Y'
 i=0 repeated=0
 while [ ! -e /tmp/puts.stop ]; do
   i=$((i + 1))
-  until curl -sf --connect-timeout 1 -m 5 -o /dev/null -d "{\"key\":\"$(printf "team/$i" | base64)\"}" "$1/put"; do repeated=$((repeated + 1)); done
+  until curl -sf -K /tmp/curlrc --connect-timeout 1 -m 5 -o /dev/null -d "{\"key\":\"$(printf "team/$i" | base64)\"}" "$1/put"; do repeated=$((repeated + 1)); done
 done
 echo "$i $repeated" > /tmp/puts.done
 Y

@@ -4,6 +4,7 @@ in_production || return 0
 stage_begin
 writers_clean
 back_up_now backup-now
+[[ $(kn logs job/backup-now) == *"copied to"* ]] || die "not copied: $(kn logs job/backup-now)"
 kn delete job backup-now > /dev/null
 put "$(service_url)" life/after-backup lost
 
@@ -15,6 +16,7 @@ component_on restore
 push "Verify the backup"
 has_verified() { [ "$(kn get job restore -o 'jsonpath={.status.succeeded}')" = 1 ] || { kn logs job/restore --tail=3; return 1; }; }
 eventually 300 "the Job has verified the backup" has_verified
+[[ $(kn logs job/restore) == *"copied from"* ]] || die "not from the storage: $(kn logs job/restore)"
 file=$(kn logs job/restore | sed -n 's/^restore: verified \([^ ]*\) .*/\1/p')
 [ -n "$file" ] || die "the Job names no backup: $(kn logs job/restore --tail=5)"
 echo "restoreFrom=$file" >> "$(overlay_file parameters.env)"

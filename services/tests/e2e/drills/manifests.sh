@@ -11,7 +11,8 @@ valid() { # NAME DIRECTORY
   k apply --server-side --force-conflicts --dry-run=server --validate=strict -f "$work/built.yaml" > "$work/applied" 2>&1 || die "$1: $(cat "$work/applied")"
   seen "$1: $(grep -vc ^Warning "$work/applied") objects are valid$([ "$unknown" = 0 ] || echo ", $unknown of kinds that are not known here")"
 }
-for overlay in gitops/{overlays,environments}/*/*/; do
+for overlay in gitops/overlays/*/ gitops/{overlays,environments}/*/*/; do
+  [[ $ENVIRONMENT == overlays/* || $overlay == gitops/*/*/*/ ]] || continue # only there are the four overlays filled in
   [ ! -f "$overlay/kustomization.yaml" ] || valid "$overlay" "$(deployed)/$overlay"
 done
 every=$(deployed)/gitops/overlays/every-component

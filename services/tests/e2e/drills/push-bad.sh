@@ -24,7 +24,7 @@ spec:
         - podSelector: {matchLabels: {app.kubernetes.io/name: coordinator}}
         - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: $client_namespace}}
 Y
-echo '          ports: [{containerPort: 8080, protocol: TCP, name: renamed}]' >> "$(deployed)/gitops/$stated/store/version.yaml"
+patch_store_container 'ports: [{containerPort: 8080, protocol: TCP, name: renamed}]'
 new=$built_version-late-$(date +%s) # the registry keeps the tags of earlier runs
 set_version store "$new"
 load_start unpullable

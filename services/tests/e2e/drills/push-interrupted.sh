@@ -5,7 +5,6 @@ needs_automatic
 client_up
 good=$(head_commit) old=$(current_version store) others=$(old_pods)
 canary_runs() { eventually 200 "the canary runs $new" on_version 2 "$new"; }
-set_stores() { sed -i "s/replicas: .*/replicas: $1/" "$(deployed)/gitops/$stated/store/replicas.yaml"; }
 load_start interrupted
 
 rollout_setting soak 1h
@@ -25,13 +24,13 @@ seen "a second tag gets a canary of its own"
 
 leader=$(cluster_view | sed -n 's/.*"source":"\([^"]*\)","authoritative":true.*/\1/p')
 kn delete pod "$leader" --grace-period=0 --force > /dev/null 2>&1
-set_stores 4
+set_replicas store 4
 push "Four stores"
 eventually 200 "the new store runs the old version" on_version 3 "$old"
 seen "$leader is killed; a scale-out starts store-3 on $old"
 
 rollout_setting soak "$drill_soak"
-set_stores 3
+set_replicas store 3
 push "Three stores, and a short soak"
 rollout_ends ^complete
 all_stores_run "$new"

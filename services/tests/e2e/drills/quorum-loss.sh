@@ -1,6 +1,8 @@
 # Two of three disks are lost for good: nothing is acknowledged any more. What the third disk has is made a backup, and a new cluster is
 # filled from it: every acknowledged write is back.
-kn get pvc backup > /dev/null 2>&1 || die "environment $ENVIRONMENT has no volume for backups: run this drill with ENVIRONMENT=partitioned"
+# Environment: overlays/partitioned
+[[ $ENVIRONMENT == overlays/* ]] || { not_run "it needs ENVIRONMENT=overlays/partitioned"; return 0; }
+plain=$(head_commit)
 client_up
 for i in 1 2 3 4 5 6 7 8 9 10; do put "$(service_url)" "quorum/$i" "value $i"; done
 for i in 1 2 3 4 5 6 7 8 9 10; do
@@ -27,12 +29,14 @@ sed "s|registry.example/ashlar/store:.*|$REGISTRY/ashlar/store:$(current_version
 kn wait --for=jsonpath='{.status.phase}'=Succeeded pod/recover --timeout=180s > /dev/null || die "no recovery: $(kn logs pod/recover --tail=5)"
 seen "recovered from the disk of store-0: $(kn logs pod/recover --tail=1)"
 kn delete pod recover > /dev/null
+echo restoreFrom=/backup/recovered.backup >> "$(overlay_file parameters.env)"
+add_patch "$(sed -n '/^       apiVersion: batch/,/^$/s/^       //p' docs/operations/quorum-loss.md)"
+push "Restore from the claim recovered"
+rollout verify-backup
 delete_data_claims
-restored_from() { sed -i "s/claimName: .*}/claimName: $1}/" "$(deployed)/gitops/components/restore/restore.yaml"; }
-restored_from recovered
 switch_environment recovery
 for i in 1 2 3 4 5 6 7 8 9 10; do eventually 60 "quorum/$i is back" reads "$(service_url)" "quorum/$i" "value $i"; done
-restored_from backup
-switch_environment "$ENVIRONMENT"
+revert_to "$plain" "End the restore"
+wait_services
 kn delete pvc recovered --wait=false > /dev/null
 seen "a new cluster with every acknowledged write, $(ms_since "$began") after the first step"

@@ -1,6 +1,6 @@
 # A canary waits for a store that is down, and somebody stops the whole cluster: every pod ends at once. The release is taken back, and the
 # cluster starts again on the version of before, with all data.
-[ -f "$(rollout_file store)" ] || die "environment $ENVIRONMENT has no partition: run this drill with ENVIRONMENT=partitioned"
+needs_partition
 client_up
 put "$(service_url)" drill/stopped kept
 old=$(current_version store) new=$old-stopped
@@ -20,8 +20,7 @@ held() {
 eventually 120 "the canary is held" held
 seen "store-0 is down, a release begins: $(held)"
 began=$(now_ms)
-follow stopped
-push "Stop everything"
+WAIT=0 rollout switch stopped > /dev/null
 eventually 120 "all pods are gone" no_pods
 seen "all pods are gone $(ms_since "$began") after the push that stops them"
 uncordon "$node"

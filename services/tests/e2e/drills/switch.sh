@@ -22,6 +22,11 @@ for to in "$other" "$ENVIRONMENT"; do
   rollout switch "$to" | tail -1
   [ "$(has_backup)" != "$backup" ] || die "the switch to $to has not reached the cluster"
   [ "$(stores)" = "$wanted" ] || die "the switch to $to changed version or size: $(stores)"
+  if [ "$to" = partitioned ]; then
+    for pod in store-{0,1,2,3} coordinator-{0,1,2}; do
+      [[ $(pod_field "$pod" '{.spec.topologySpreadConstraints[*].topologyKey}') == *topology.kubernetes.io/zone* ]] || die "$pod is not spread over zones"
+    done
+  fi
   seen "$to: still 4 stores on $new, Synced and Healthy $(ms_since "$began") after the command"
 done
 rollout scale 3 | tail -1

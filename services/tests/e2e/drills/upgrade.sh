@@ -7,6 +7,7 @@ replace_by_release "$released"
 unedited=$(head_commit)
 follow "$ENVIRONMENT"
 without_tokens
+[ "$ENVIRONMENT" != automatic ] || prepare_automatic
 start_release
 eventually 120 "first write" put "$(service_url)" drill/upgrade kept
 load_start upgrade
@@ -28,10 +29,14 @@ seen "merged: still on $released, Synced and Healthy $(ms_since "$began") after 
 
 for service in coordinator store; do
   began=$(now_ms)
-  SERVICE=$service AUTO=$([ "$ENVIRONMENT" = rolling ] && echo 0 || echo 1) SOAK=15 rollout release "$built_version"
+  SERVICE=$service AUTO=$([ "$ENVIRONMENT" = partitioned ] && echo 1 || echo 0) SOAK=15 rollout release "$built_version"
   seen "$service released in $(ms_since "$began")"
 done
 all_stores_run "$built_version"
+if [ -z "${RELEASED:-}" ]; then # the last release can be rolled back to
+  roll_back_by_hand "$released"
+  AUTO=$([ "$ENVIRONMENT" = partitioned ] && echo 1 || echo 0) SOAK=15 rollout release "$built_version"
+fi
 
 pods=$(pods_and_restarts)
 k apply --server-side -k "$(deployed)/gitops/bootstrap" > /dev/null

@@ -10,11 +10,31 @@ set_version() { edit kustomization.yaml "\|{name: ashlar/$1,|s|newTag: '.*'|newT
 current_version() { sed -n "s|.*{name: ashlar/$1,.*newTag: '\(.*\)'.*|\1|p" "$(overlay_file kustomization.yaml)"; }
 set_replicas() { edit kustomization.yaml "s|{name: $1, count: [0-9]*|{name: $1, count: $2|"; }
 current_replicas() { sed -n "s|.*{name: $1, count: \([0-9]*\).*|\1|p" "$(overlay_file kustomization.yaml)"; }
+set_partition() { edit parameters.env "s/^partition=.*/partition=$2/"; } # store NUMBER
+add_keyspace() { OVERLAY=$(overlay_folder) "$(deployed)/bin/keyspace" "$@"; }
+
+add_patch() { printf -- '---\n%s\n' "$1" >> "$(overlay_file settings.yaml)"; } # YAML
+patch_store_container() { # 'FIELD: VALUE'
+  add_patch "{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: store}, spec: {template: {spec: {containers: [{name: store, $1}]}}}}"
+}
+
+add_component() { # SERVICE NAME: of gitops/production, or else of gitops/components; it reaches both services
+  local folder=components
+  [ ! -d "gitops/production/$2" ] || folder=production
+  grep -q "^  - .*/$folder/$2\$" "$(overlay_file kustomization.yaml)" || edit kustomization.yaml "s|^components:.*|&\n  - ../../$folder/$2|"
+}
+
+switch_environment() { # stopped, recovery, or $ENVIRONMENT
+  local to=${1#overlays/}
+  rollout switch "${to/production/automatic}"
+}
 
 fill_in() { # NAME
   local ENVIRONMENT=overlays/$1 said
   said=$(cd "$(deployed)" && REPO_URL=$GIT_URL TAG=$built_version gitops/production/make-overlay "$(overlay_folder)" "$REGISTRY" 2>&1) ||
     die "$said"
+  # With it, the pod of a lost or cordoned node stays Pending on three nodes, as the drills of such faults expect.
+  [ -z "${SEPARATE_NODES:-}" ] || add_component store separate-nodes
   prepare_automatic
 }
 

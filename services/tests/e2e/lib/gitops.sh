@@ -10,6 +10,8 @@ folder_of() { case $1 in rolling | stopped) echo "overlays/$1" ;; *) echo "$stra
 # rollout_file SERVICE: it exists where the environment has a partition
 rollout_file() { echo "$(deployed)/gitops/$(folder_of "$ENVIRONMENT")/$1/rollout.yaml"; }
 
+needs_partition() { [[ $ENVIRONMENT == *partitioned ]] || die "run this drill with ENVIRONMENT=overlays/partitioned or partitioned"; }
+
 push() { # MESSAGE: commits what was changed in the deployed repository and pushes it
   git -C "$(deployed)" add -A
   git -C "$(deployed)" commit -q -m "$1"
@@ -135,6 +137,15 @@ add_component() {
   file=$(deployed)/gitops/overlays/current/$1/kustomization.yaml
   grep -q "/components/$2\$" "$file" "$(deployed)/gitops/$(folder_of "$ENVIRONMENT")/$1/kustomization.yaml" && return 0
   echo "  - ../../../components/$2" >> "$file"
+}
+
+# In the deployed repository, not yet committed.
+set_replicas() { sed -i "s/replicas: .*/replicas: $2/" "$(deployed)/gitops/$stated/$1/replicas.yaml"; } # SERVICE NUMBER
+patch_store_container() { echo "          $1" >> "$(deployed)/gitops/$stated/store/version.yaml"; } # 'FIELD: VALUE'
+add_keyspace() { # NAME QUOTA
+  add_component store etcd
+  add_component store keyspaces
+  "$(deployed)/bin/keyspace" "$@"
 }
 
 # revert_to COMMIT MESSAGE: pushes a commit that has the tree of an earlier one

@@ -48,7 +48,7 @@ another_pod() { # POD OLD-UID: another pod of this name is there, ready or not
 }
 pending() { [ "$(pod_field "$1" '{.status.phase}')" = Pending ] || { echo "$1 is not yet Pending"; return 1; }; }
 waits_for_others() { # POD: what the cluster says that it waits for, before it stops
-  k get --raw "/api/v1/namespaces/$namespace/services/coordinator:http/proxy/v1/cluster" | grep -o "$1 waits to stop: [^\"]*"
+  cluster_view | grep -o "$1 waits to stop: [^\"]*"
 }
 stopping() { [ -n "$(pod_field "$1" '{.metadata.deletionTimestamp}')" ] || { echo "$1 has not been told to stop"; return 1; }; }
 
@@ -92,7 +92,7 @@ stays_steady() { # SECONDS
   ka get applications.argoproj.io --watch --request-timeout="${1}s" \
     -o 'jsonpath={.metadata.name} {.status.sync.status} {.status.health.status}{"\n"}' > "$work/states" 2> /dev/null || true
   states=$(sort "$work/states" | uniq -c | awk '{printf "%s%s %s %s (written %d times)", sep, $2, $3, $4, $1; sep = ", "}')
-  [ "$(awk '{print $1}' "$work/states" | sort -u | wc -l)" -ge 3 ] || die "not every application was seen: $states"
+  [ "$(awk '{print $1}' "$work/states" | sort -u | wc -l)" -ge "$(printf '%s\n' "$(application_of ashlar)" "$(application_of store)" "$(application_of coordinator)" | sort -u | wc -l)" ] || die "not every application was seen: $states"
   ! grep -qv ' Synced Healthy$' "$work/states" || die "not steady: $states"
   [ "$(pods_and_restarts)" = "$before" ] || die "pods were restarted"
   seen "steady for $1 s: $states"
