@@ -112,6 +112,8 @@ application() { # that of the service
   echo "${name:-$service}"
 }
 
+application_is_ours() { :; } # it follows overlays/current, whatever the environment
+
 # The components of the stores that run, in the order in which Kustomize applies them.
 applied_components() {
   local top=$tree/overlays/current overlay all=''

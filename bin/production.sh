@@ -78,6 +78,24 @@ usual_environment() { if uses partition; then echo partitioned; elif uses rollin
 application() { bootstrap_value namespace; }
 warn_of_missing_backup() { uses s3 || say "warning: backups stay in the cluster, and are lost with it. Add the component s3 to $list"; }
 
+# Overlays with one namespace share the Application's name. A folder that only wraps this overlay is no other overlay.
+is_other_overlay() { # FOLDER
+  [[ ! ./$1 -ef $production && -n $(yaml_values "./$1/kustomization.yaml" - '/production/base/?([?]|$)') ]]
+}
+application_is_ours() {
+  local wanted compared
+  IFS='|' read -r wanted compared < <(kube -n "${argocd:-argocd}" get applications.argoproj.io "$(application)" \
+    -o 'jsonpath={.spec.source.path}|{.status.sync.comparedTo.source.path}{"\n"}') || true
+  if is_other_overlay "$wanted"; then
+    trouble="the Application $(application) follows $wanted, so commits to $production have no effect"
+    given_up="Correct OVERLAY, or move the Application: kubectl apply --server-side -k $production/bootstrap"
+    return 1
+  elif is_other_overlay "$compared"; then
+    trouble="the status is still that of $compared"
+    return 1
+  fi
+}
+
 # Edits
 
 # No Application follows such a folder, and a wait that compares no images would succeed for another installation.

@@ -86,6 +86,33 @@ class ExampleOverlayCommandsTest {
     }
 
     @Test
+    void theHealthOfAnotherOverlayIsNoSuccess() throws Exception {
+        deploy("rolling");
+        String argoCd = """
+                cluster() {
+                  case $* in
+                    *source.path*) echo "$PATHS" ;;
+                    *applications*) echo "Synced|Healthy|$(git rev-parse HEAD)|Succeeded|" ;;
+                  esac
+                }
+                export -f cluster
+                export KUBECTL=cluster FORCE=0 WAIT=1
+                """;
+        String other = "gitops/overlays/partitioned";
+
+        for (String verb : new String[] {"scale 5", "switch stopped"}) {
+            assertThat(run(argoCd + "! PATHS='%s|%s' bin/rollout %s".formatted(other, other, verb)))
+                    .contains("follows " + other, "-k " + folder + "/bootstrap");
+        }
+        assertThat(run(argoCd + "PATHS='%s|%s' bin/rollout status".formatted(folder, other)))
+                .contains("still that of " + other);
+        for (String path : new String[] {"./" + folder + "/", "a/wrapper"}) {
+            assertThat(run(argoCd + "PATHS='%s|%s' bin/rollout status".formatted(path, path)))
+                    .contains("Argo CD: Synced and Healthy");
+        }
+    }
+
+    @Test
     void aBaseWithoutTheComponentRollingCannotSwitchToIt() throws Exception {
         deploy("partitioned");
         user.replace(folder + "/kustomization.yaml", "production/base", "production/base?ref=v0.5.0");
