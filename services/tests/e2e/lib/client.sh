@@ -37,9 +37,12 @@ Y
 # Moves the client pod away from a node that is about to fail.
 client_elsewhere() { # NODE
   [ "$(k -n $client_namespace get pod client -o 'jsonpath={.spec.nodeName}')" = "$1" ] || return 0
+  local options
+  options=$(in_client 'cat /tmp/curlrc')
   cordon "$1"
   k -n $client_namespace delete pod client --now > /dev/null
   client_up
+  feed_client 'cat > /tmp/curlrc' <<< "$options"
   uncordon "$1"
 }
 
