@@ -86,6 +86,16 @@ class ExampleOverlayCommandsTest {
     }
 
     @Test
+    void theStepAfterMakeImagesIsMakeOverlayUntilTheOverlayIsFilledIn() throws Exception {
+        folder = "gitops/overlays/rolling";
+        assertThat(run("bin/first-version 2")).contains("TAG=2 gitops/production/make-overlay " + folder);
+
+        deploy("rolling");
+
+        assertThat(run("bin/first-version 2")).contains("set newTag to '2'");
+    }
+
+    @Test
     void theHealthOfAnotherOverlayIsNoSuccess() throws Exception {
         deploy("rolling");
         String argoCd = """
