@@ -85,4 +85,4 @@ reinstall
 
 uninstall
 revert_to "$plain" "Without tokens and etcd's API"
-next_drill_uninstalls || reinstall
+[ -z "$next_drill" ] || next_drill_uninstalls || reinstall

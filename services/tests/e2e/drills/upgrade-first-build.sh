@@ -4,6 +4,7 @@
 released=52d9217
 client_up
 store_version=$(current_version store) coordinator_version=$(current_version coordinator)
+uninstall
 replace_by_release "$released"
 parameter environment "$ENVIRONMENT"
 start_release

@@ -3,6 +3,7 @@
 # a release of each service, and `finalize`. No request fails and no write is lost. RELEASED names the commit.
 released=${RELEASED:-fd8f626f}
 client_up
+uninstall
 replace_by_release "$released"
 unedited=$(head_commit)
 follow "$ENVIRONMENT"

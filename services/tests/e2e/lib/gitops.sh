@@ -47,7 +47,7 @@ deploy_up() {
   [ -z "${on_kind:-}" ] || without_policies
   push "Deploy $(git rev-parse --short HEAD)" || die "nothing to push to $GIT_PUSH_URL"
   deploy_began=$(now_ms)
-  k apply --server-side -k "$(deployed)/gitops/bootstrap" > /dev/null
+  [ -n "${uninstalled:-}" ] || k apply --server-side -k "$(deployed)/gitops/bootstrap" > /dev/null
 }
 
 # follow ENVIRONMENT: as `make switch` edits it; in the deployed repository, not yet committed
@@ -102,7 +102,8 @@ reinstall() {
   uninstalled=''
 }
 
-next_drill_uninstalls() { grep -qsx uninstall "services/tests/e2e/drills/${next_drill:-}.sh"; }
+uninstalls() { grep -qsx uninstall "services/tests/e2e/drills/$1.sh"; } # DRILL
+next_drill_uninstalls() { uninstalls "${next_drill:-}"; }
 
 # set_version SERVICE TAG: in the deployed repository, not yet committed
 set_version() {
@@ -211,8 +212,8 @@ release_is_reverted() { # TAG REASON-PATTERN
   seen "all stores on $old again $(ms_since "$began") after the command. $reason"
 }
 
-# Builds the images of an earlier commit with that commit as their tag, and removes the running cluster. The deployed
-# repository gets a commit with the manifests of that release, and then the parameters, not yet committed.
+# Builds the images of an earlier commit with that commit as their tag. The deployed repository gets a commit with the
+# manifests of that release, and then the parameters, not yet committed.
 replace_by_release() { # COMMIT
   local built source=$work/release-$1
   built=$(bin/build-release "$1")
@@ -221,8 +222,6 @@ replace_by_release() { # COMMIT
   MAVEN_OPTS="-Dmaven.compiler.useIncrementalCompilation=false ${MAVEN_OPTS:-}" \
     make -s -C "$source" images REGISTRY="${PUSH_REGISTRY:-$REGISTRY}" PLAIN_HTTP="${PLAIN_HTTP:-false}" TAG="$1" NATIVE= \
     ${BASE_JVM_IMAGE:+BASE_JVM_IMAGE="$BASE_JVM_IMAGE"} > "$work/released" 2>&1 || die "no images of $1: $(tail -3 "$work/released")"
-  ka delete applications.argoproj.io ashlar store coordinator > /dev/null
-  delete_namespace
   rm -r "$(deployed)/gitops"
   git archive "$1" gitops | tar x -C "$(deployed)"
   push "The manifests of $1"
@@ -238,6 +237,7 @@ replace_by_release() { # COMMIT
 start_release() {
   push "Deploy the earlier release"
   k apply --server-side --force-conflicts -k "$(deployed)/gitops/bootstrap" > /dev/null
+  uninstalled=''
   eventually 300 "the application store is there" ka get applications.argoproj.io store -o name
   wait_services
 }
