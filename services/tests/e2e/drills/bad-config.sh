@@ -12,11 +12,11 @@ set_partition store 2
 push "A data directory that cannot be, as a canary"
 crashes() {
   local state
-  state=$(rollout status | tail -1)
+  state=$(rollout status | grep 'Argo CD: ')
   [[ $state == *'store-2: CrashLoopBackOff'* ]] || { echo "$state"; return 1; }
 }
 eventually 300 "the canary crashes" crashes
-seen "bin/rollout status: $(rollout status | tail -1 | sed 's/^rollout: //')"
+seen "bin/rollout status: $(rollout status | grep 'Argo CD: ' | sed 's/^rollout: //')"
 for i in 0 1; do pod_ready "store-$i" || die "store-$i suffers from the canary"; done
 revert_to "$base" "Revert the data directory"
 began=$(now_ms)
