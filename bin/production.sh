@@ -146,13 +146,14 @@ set_recovery() { # [ID TIME TIMELINE EXCLUDE DISK]
 
 request_recovery() { # TIME TIMELINE EXCLUDE DISK
   set_recovery "$(date -u +%Y%m%d-%H%M%S)-$RANDOM" "$@"
+  drop beside-time
   use recover
   commit "Recover the state of $1" '' "recover $1" "${recovery_files[@]}"
 }
 
 withdraw_recovery() {
   set_recovery
-  drop recover
+  drop '(recover|beside-time)'
 }
 
 step_after_stop() { echo "$make verify-backup      # prints the command that deletes the claims"; }

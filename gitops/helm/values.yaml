@@ -110,6 +110,8 @@ backup:
   enabled: false
   schedule: 30 2 * * *
   keep: 7
+  # Writes checkpoints instead of logical files. A restore seeds from them with rollout.automatic, and else converts them.
+  checkpoint: false
   # Eight times the data.
   storage: 5Gi
   s3:
@@ -146,8 +148,8 @@ restore:
   # A file of the claim, in place of the newest.
   file:
   claim: backup
-  # In place of backup.resources, as a whole. To reserve space for the temporary file:
-  # {requests: {cpu: 50m, memory: 96Mi, ephemeral-storage: 9Gi}, limits: {memory: 256Mi}}
+  # In place of backup.resources, as a whole. If neither is changed, the limit is 768Mi, for the conversion of a checkpoint.
+  # To reserve space for temporary files: {requests: {cpu: 50m, memory: 96Mi, ephemeral-storage: 9Gi}, limits: {memory: 768Mi}}
   resources: {}
 
 monitoring:

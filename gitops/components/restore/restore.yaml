@@ -48,9 +48,10 @@ spec:
           resources:
             # no ephemeral-storage: the Job must run on any node, and sorts in memory where the disk is short
             requests: {cpu: 50m, memory: 96Mi}
-            limits: {memory: 256Mi}
+            limits: {memory: 768Mi} # the conversion of a checkpoint opens a replica
       volumes:
         - name: backup
           persistentVolumeClaim: {claimName: backup}
+        # A conversion needs twice the data. The Job checks the free space, in which a sizeLimit would not show.
         - name: tmp
-          emptyDir: {sizeLimit: 9Gi} # a restore sorts up to 8 GiB at a time
+          emptyDir: {}

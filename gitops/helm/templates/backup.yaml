@@ -14,6 +14,12 @@
 {{- $_ := set $env "ASHLAR_SORT_DIR" "/tmp" }}
 {{- else }}
 {{- $_ := set $env "ASHLAR_KEEP" ($backup.keep | default 7) }}
+{{- if $backup.checkpoint }}{{ $_ := set $env "ASHLAR_CHECKPOINT" "true" }}{{ end }}
+{{- end }}
+{{- $small := fromYaml "{requests: {cpu: 50m, memory: 96Mi}, limits: {memory: 256Mi}}" }}
+{{- $resources := $backup.resources | default $small }}
+{{- if and $restore (deepEqual $resources $small) }}
+{{- $resources = dict "requests" $small.requests "limits" (dict "memory" "768Mi") }}
 {{- end }}
 {{- if $tls }}
 {{- $_ := set $env "ASHLAR_STORE_URL" "https://store:8080" }}
@@ -40,7 +46,7 @@ spec:
       envFrom: [{secretRef: {name: {{ quote . }}}}]
       {{- end }}
       securityContext: {{ include "ashlar.containerSecurity" . }}
-      resources: {{ $restore.resources | default $backup.resources | default (fromYaml "{requests: {cpu: 50m, memory: 96Mi}, limits: {memory: 256Mi}}") | toJson }}
+      resources: {{ $restore.resources | default $resources | toJson }}
       volumeMounts:
         - name: backup
           mountPath: /backup
@@ -58,7 +64,7 @@ spec:
     - name: backup
       persistentVolumeClaim: {claimName: {{ $restore.claim | default "backup" | quote }}}
     - name: tmp
-      emptyDir: {sizeLimit: {{ if $restore }}9Gi{{ else }}32Mi{{ end }}}
+      emptyDir: {{ if $restore }}{}{{ else }}{sizeLimit: 32Mi}{{ end }}
     {{- if $tls }}
     - name: tls
       secret: {secretName: ashlar-tls, defaultMode: 0444, items: [{key: ca.crt, path: ca.crt}]}

@@ -71,6 +71,9 @@ metadata:
   {{- if and $store $automatic }}
   annotations:
     ashlar.dev/rollout: automatic
+    {{- if ($.Values.restore).enabled }}
+    ashlar.dev/await-restore: "true"
+    {{- end }}
     {{- with $.Values.rollout.diskSize }}
     ashlar.dev/disk-size: {{ include "ashlar.text" . | quote }}
     {{- end }}

@@ -5,4 +5,5 @@ resources:
   - values.yaml
   - certificate.yaml
   - pods.yaml
+  - source.yaml
   - markers.yaml

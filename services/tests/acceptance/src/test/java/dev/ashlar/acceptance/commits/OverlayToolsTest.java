@@ -115,6 +115,29 @@ class OverlayToolsTest {
         assertThat(user.file("kv/settings.yaml")).content().contains("memory: " + request);
     }
 
+    /** A fork's running cluster may be the template itself, so only {@code make-overlay} adds the component. */
+    @Test
+    void onlyNewFoldersMakeCheckpoints() throws Exception {
+        assertThat(user.render("gitops/overlays/production").toString()).doesNotContain("ASHLAR_CHECKPOINT");
+        user.run("git init -q ../mine && cd ../mine && REPO_URL=https://git.example/mine.git"
+                + " BASE_URL=https://git.example/ashlar.git BASE_REF=v0.5.0"
+                + " ../clone/gitops/production/make-overlay old r.example");
+        assertThat(user.file("../mine/old/kustomization.yaml")).content().doesNotContain("checkpoints");
+
+        user.run(MAKE + "r.example recover && for name in rolling partitioned recovery production; do"
+                + " gitops/production/make-overlay gitops/overlays/$name r.example || exit; done");
+        user.append("kv/parameters.env", "recoverAt=latest\nrecoverId=1\n");
+
+        Rendering cluster = user.render("kv");
+        assertThat(List.of(cluster.only("CronJob/backup"), cluster.only("Job/recover-1")))
+                .allSatisfy(job -> assertThat(Rendering.variables(job)).containsEntry("ASHLAR_CHECKPOINT", "true"));
+        for (String name : List.of("rolling", "partitioned", "recovery", "production")) {
+            assertThat(user.file("gitops/overlays/" + name + "/kustomization.yaml"))
+                    .content()
+                    .contains("\n  - ../../../gitops/production/checkpoints\n");
+        }
+    }
+
     /** Applies the expressions as Renovate's manager for them does. */
     @Test
     void renovateMovesEveryRefAndBothTagsInEitherFormat() throws Exception {

@@ -192,6 +192,23 @@ class ChartTest {
     }
 
     @Test
+    void checkpointsAreOptionalAndARestoreChangesNoPod() throws Exception {
+        String values = "{rollout: {automatic: true}, backup: {enabled: true, checkpoint: X}, restore: {enabled: X}}";
+
+        Rendering with = helm(values.replace("X", "true"));
+        Rendering without = helm(values.replace("X", "false"));
+
+        assertThat(variables(with.only("CronJob"))).containsEntry("ASHLAR_CHECKPOINT", "true");
+        assertThat(with.only("StatefulSet/store").findValuesAsText("ashlar.dev/await-restore"))
+                .containsExactly("true");
+        assertThat(without.toString()).doesNotContain("ASHLAR_CHECKPOINT", "await-restore");
+        for (String id : List.of("StatefulSet/store", "StatefulSet/coordinator")) {
+            assertThat((Object) with.only(id).path("spec"))
+                    .isEqualTo(without.only(id).path("spec"));
+        }
+    }
+
+    @Test
     void jobsWithoutOptionsEqualThoseOfTheEnvironmentRecovery() throws Exception {
         assertSame(
                 helm("{zoneSpread: true, backup: {enabled: true}, restore: {enabled: true}}"),

@@ -62,11 +62,13 @@ class ExampleOverlaysTest {
     }
 
     @Test
-    void recoveryAddsAJobThatRestoresTheNewestBackup() throws Exception {
+    void recoveryAddsAJobThatRestoresTheNewestBackupAndChangesNoPod() throws Exception {
         Rendering recovery = render("recovery");
         JsonNode job = recovery.only("Job/restore");
 
         assertThat(job.findValue("args")).map(JsonNode::asText).containsExactly("restore", "/backup");
+        assertThat(((ObjectNode) recovery.only(STORES).at("/metadata/annotations")).remove("ashlar.dev/await-restore"))
+                .hasToString("\"true\"");
         assertThat(recovery.objects())
                 .filteredOn(object -> !object.equals(job))
                 .isEqualTo(render("production").objects());
