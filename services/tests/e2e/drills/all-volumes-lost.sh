@@ -24,6 +24,7 @@ move_to recovery "$(grep ^restoreFrom= "$(overlay_file parameters.env)")"
 rollout switch recovery
 [ "$(kn get job restore -o 'jsonpath={.status.succeeded}')" = 1 ] || die "Argo CD shows Healthy before the restore is done"
 seen "Synced and Healthy after $(ms_since "$began"): $(kn logs job/restore --tail=1)"
+was_seeded
 reads "$(service_url)" recovery/before kept || die "a key of the backup is missing"
 [ "$(status_of recovery/after)" = 404 ] || die "a key that was written after the backup is there"
 found=$(cluster_id)

@@ -29,6 +29,7 @@ component_on restore
 push "Restore"
 becomes_healthy
 [ "$(kn get job restore -o 'jsonpath={.status.succeeded}')" = 1 ] || die "Argo CD shows Healthy before the restore is done"
+was_seeded
 all_stages_are_there
 [ "$(status_of life/after-backup)" = 404 ] || die "a key that was written after the backup is there"
 

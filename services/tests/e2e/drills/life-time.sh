@@ -46,6 +46,7 @@ k "${deletion[@]:1}" > /dev/null
 rollout switch recovery
 rollout switch automatic
 becomes_healthy
+was_seeded
 
 [ "$(status_of life/after-mistake)" = 404 ] || die "a key that was written after the target is there"
 # The log has the second in which each response came.

@@ -43,6 +43,14 @@ back_up_now() { # JOB
   kn wait --for=condition=Complete "job/$1" --timeout=300s > /dev/null || die "no backup: $(kn logs "job/$1" --tail=5)"
 }
 
+# The journal tells a cluster that started from a checkpoint from one that got a logical or a converted backup.
+was_seeded() { eventually 60 "the journal has the seeding" journal_has 'seed the cluster from checkpoint'; }
+journal_has() { # TEXT
+  local events
+  events=$(http GET "${service_scheme:-http}://coordinator.$namespace.svc.cluster.local:8080/v1/events?after=0&limit=1000")
+  [[ $events == *"$1"* ]] || { grep -o '"[^"]*restore[^"]*"' <<< "$events"; return 1; }
+}
+
 store_names() { seq -f 'store-%g' 0 $(($(set_field '{.spec.replicas}') - 1)); }
 store_uids() { kn get pods -l app.kubernetes.io/name=store -o 'jsonpath={.items[*].metadata.uid}'; }
 stores_serve() { on_version "$(store_names | sed 's/store-//')" "$1" || die "not all stores serve with $1"; } # TAG

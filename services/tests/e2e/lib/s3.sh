@@ -10,7 +10,8 @@ s3_up() { # sets S3_URL, S3_KEY_ID, S3_SECRET
   rm -rf "$work/s3" # of an earlier drill
   mkdir -p "$work/s3"
   echo '{"identities": [{"name": "drill", "actions": ["Admin", "Read", "Write", "List"],
-    "credentials": [{"accessKey": "drill", "secretKey": "secret"}]}]}' > "$work/s3.json"
+    "credentials": [{"accessKey": "drill", "secretKey": "secret"}]},
+    {"name": "reader", "actions": ["Read", "List"], "credentials": [{"accessKey": "reader", "secretKey": "secret"}]}]}' > "$work/s3.json"
   "${WEED:-weed}" server -dir="$work/s3" -ip=127.0.0.1 -master.peers=none -master.telemetry=false -master.volumeSizeLimitMB=64 \
     -master.port=$((port + 1)) -volume.port=$((port + 2)) -filer.port=$((port + 3)) -volume.max=100 -volume.minFreeSpace=0 \
     -s3 -s3.config="$work/s3.json" -s3.ip.bind="$address" -s3.port="$port" -s3.port.iceberg=0 > "$work/s3.log" 2>&1 &
