@@ -341,11 +341,7 @@ class ProductionTest {
 
     private Rendering with(List<String> components) throws Exception {
         String plain = Files.readString(user.file(LIST));
-        user.replace(
-                LIST,
-                "components:",
-                "components: "
-                        + components.stream().map(name -> "../../" + name).toList());
+        user.replace(LIST, "components:", "components:\n  - ../../" + String.join("\n  - ../../", components));
         Rendering rendered = user.render(FOLDER);
         Files.writeString(user.file(LIST), plain);
         return rendered;
