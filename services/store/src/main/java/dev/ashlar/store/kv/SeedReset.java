@@ -39,6 +39,11 @@ public final class SeedReset {
     private static final int STEP_ROWS = 2_000;
     /** Entries that the seed skips, so that an empty learner never seems to have almost caught up. */
     private static final long SKIPPED_ENTRIES = 1_000_000;
+    /**
+     * Opening a keyspace raises its revision again, by the shard's clock, which may not have advanced since the reset.
+     * Without this lag the revision would then jump to a round number, the same one in every seeding of the file.
+     */
+    private static final long REVISION_LAG_MS = 200;
 
     private final KvStateMachine state;
     private final KeyTableRow keyTable;
@@ -77,7 +82,7 @@ public final class SeedReset {
             counters.timeMs = nowMs;
             rows.put(Rows.COUNTERS, counters.toRow());
             for (int number : numbers) {
-                new KeyspaceReset(rows, number).raiseRevision(nowMs);
+                new KeyspaceReset(rows, number).raiseRevision(nowMs - REVISION_LAG_MS);
             }
             return null;
         });
