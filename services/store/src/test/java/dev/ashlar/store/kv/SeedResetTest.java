@@ -13,9 +13,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.ashlar.common.backup.BackupReader;
 import dev.ashlar.common.backup.ShardManifest;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.Migration;
+import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.mvcc.Keyspace;
 import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.raft.LogEntry;
@@ -113,6 +115,24 @@ class SeedResetTest {
             assertThat(mark.value()).asString().isEqualTo("begun new.backup");
             assertThat(mark.revision()).isGreaterThan(REVISION);
         }
+    }
+
+    @Test
+    void aKeyspaceOpensAtTheClocksRevisionEvenIfTheShardsClockHasNotAdvanced() throws IOException {
+        reset(SAVED_MS, Optional.of("begun new.backup"));
+
+        Restoration.Builder end = Restoration.newBuilder().setBackup("id");
+        end.addRowsBuilder().setRevision(1);
+        apply(KeyspaceSubmission.encode(KeyspaceCommand.newBuilder()
+                .setKeyspace(Keyspaces.DEFAULT)
+                .setStampMs(SAVED_MS)
+                .setRestoration(end)
+                .build()));
+
+        assertThat(state.reader().readKeyspace(Keyspaces.DEFAULT, Keyspace::isBeingRestored))
+                .isFalse();
+        assertThat(state.reader().readKeyspace(Keyspaces.DEFAULT, Keyspace::revision))
+                .isEqualTo(BackupReader.revisionAfter(0, SAVED_MS));
     }
 
     private void reset(long nowMs, Optional<String> mark) throws IOException {
