@@ -83,9 +83,13 @@ is_other_overlay() { # FOLDER
   [[ ! ./$1 -ef $production && -n $(yaml_values "./$1/kustomization.yaml" - '/production/base/?([?]|$)') ]]
 }
 application_is_ours() {
-  local wanted compared
-  IFS='|' read -r wanted compared < <(kube -n "${argocd:-argocd}" get applications.argoproj.io "$(application)" \
-    -o 'jsonpath={.spec.source.path}|{.status.sync.comparedTo.source.path}{"\n"}') || true
+  local paths wanted compared
+  if ! paths=$(kube -n "${argocd:-argocd}" get applications.argoproj.io "$(application)" \
+    -o 'jsonpath={.spec.source.path}|{.status.sync.comparedTo.source.path}'); then
+    trouble="cannot read which folder the Application $(application) follows, since kubectl has failed"
+    return 1
+  fi
+  IFS='|' read -r wanted compared <<< "$paths"
   if is_other_overlay "$wanted"; then
     trouble="the Application $(application) follows $wanted, so commits to $production have no effect"
     given_up="Correct OVERLAY, or move the Application: kubectl apply --server-side -k $production/bootstrap"

@@ -101,7 +101,7 @@ class ExampleOverlayCommandsTest {
         String argoCd = """
                 cluster() {
                   case $* in
-                    *source.path*) echo "$PATHS" ;;
+                    *source.path*) [ -n "$PATHS" ] && echo "$PATHS" ;;
                     *applications*) echo "Synced|Healthy|$(git rev-parse HEAD)|Succeeded|" ;;
                   esac
                 }
@@ -116,6 +116,7 @@ class ExampleOverlayCommandsTest {
         }
         assertThat(run(argoCd + "PATHS='%s|%s' bin/rollout status".formatted(folder, other)))
                 .contains("still that of " + other);
+        assertThat(run(argoCd + "! PATHS= bin/rollout scale 3")).contains("cannot read which folder");
         for (String path : new String[] {"./" + folder + "/", "a/wrapper"}) {
             assertThat(run(argoCd + "PATHS='%s|%s' bin/rollout status".formatted(path, path)))
                     .contains("Argo CD: Synced and Healthy");
