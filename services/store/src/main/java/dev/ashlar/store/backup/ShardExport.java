@@ -202,7 +202,7 @@ public final class ShardExport {
                     ErrorCode.CONFLICT,
                     "the restore of " + needed.words() + " is unfinished, so no complete backup can be made. "
                             + UnfinishedRestore.ofKeyspace(names.getFirst())
-                            + ". To save all other data, repeat the command with  "
+                            + ". To save all other data, repeat the command with "
                             + ExcludedKeyspaces.OPTION + " " + needed.text());
         }
     }
