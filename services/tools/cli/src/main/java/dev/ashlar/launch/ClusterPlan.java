@@ -53,8 +53,8 @@ public record ClusterPlan(int stores, int coordinators, int shards, Path data, P
         environment.put("QUARKUS_HTTP_PORT", Integer.toString(own.http()));
         environment.put("QUARKUS_MANAGEMENT_HOST", "127.0.0.1");
         environment.put("QUARKUS_MANAGEMENT_PORT", Integer.toString(own.management()));
-        // Limit malloc arenas, as the container images do. Otherwise each scanning thread would retain a whole cache's
-        // worth of memory.
+        // Limit malloc arenas, as the container images do. Otherwise each thread that reads from RocksDB gets an arena
+        // of its own, which can grow to the size of the block cache and is not returned to the system.
         environment.put("MALLOC_ARENA_MAX", "2");
         // Plain-text logs, since people read them directly.
         environment.put("QUARKUS_LOG_CONSOLE_JSON_ENABLED", "false");

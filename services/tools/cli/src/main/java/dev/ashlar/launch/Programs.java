@@ -22,8 +22,8 @@ public record Programs(Path home) {
     private static final String LIB = "lib";
 
     /**
-     * Locates the programs in the folder that the property {@code ashlar.home} or the variable {@code ASHLAR_HOME}
-     * names. Otherwise uses the release that contains the running executable, or else the checkout that contains the
+     * Locates the programs in the folder named by the property {@code ashlar.home} or the variable {@code ASHLAR_HOME}.
+     * Otherwise uses the release that contains the running executable, or else the checkout that contains the
      * working directory. Throws {@link NotBuiltException} if there is none.
      */
     public static Programs find() {

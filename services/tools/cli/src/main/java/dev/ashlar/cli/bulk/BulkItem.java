@@ -12,7 +12,7 @@ import dev.ashlar.client.http.JsonValue;
  * @param fields the item's JSON fields for {@code POST /v1/batch}
  */
 public record BulkItem(String place, String key, Map<String, Object> fields) {
-    /** Whether the key is deleted, not written. */
+    /** Whether this item is a delete rather than a put. */
     public boolean deletes() {
         return text("op").equals("delete");
     }

@@ -25,8 +25,8 @@ import org.yaml.snakeyaml.reader.ReaderException;
 import org.yaml.snakeyaml.reader.StreamReader;
 
 /**
- * Reads YAML from the events of SnakeYAML, the parser of Spring and Quarkus. Events need no reflection, and keep
- * {@code no} and {@code 007} as text. Messages name lines and never quote values, which may be secrets.
+ * Reads YAML from the events of SnakeYAML. Events need no reflection, and keep {@code no} and {@code 007} as text.
+ * Error messages give line numbers and never quote values, which may be secrets.
  */
 final class YamlTree {
     /** Maximum input size, as in SnakeYAML's default. Parsing time grows with the square of a scalar's length. */

@@ -12,7 +12,7 @@ import static dev.ashlar.common.protobuf.ProtoWriter.number;
 import static dev.ashlar.common.protobuf.ProtoWriter.text;
 
 /**
- * The users and roles of an etcd. Its API exposes neither passwords nor their hashes.
+ * The users and roles of an etcd cluster. Its API exposes neither passwords nor their hashes.
  *
  * @param isEnabled whether clients must log in
  * @param users the roles of each user

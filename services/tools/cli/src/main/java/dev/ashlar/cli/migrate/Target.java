@@ -39,7 +39,7 @@ interface Target {
     /** The state, size and quota of the target keyspace. {@code quotaBytes} is 0 if there is no quota. */
     record Status(State state, Progress progress, long keyspaceRevision, long bytes, long quotaBytes) {}
 
-    /** A page of copied keys, and the position in etcd's change history that the copy had when they were read. */
+    /** A page of copied keys, and the copy's position in etcd's change history when the page was read. */
     record Page(Position position, List<KeyValue> keys) {}
 
     /**
