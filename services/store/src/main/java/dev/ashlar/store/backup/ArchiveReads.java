@@ -15,7 +15,6 @@ import dev.ashlar.backup.archive.EntryRun;
 import dev.ashlar.backup.archive.Mark;
 import dev.ashlar.backup.archive.Position;
 import dev.ashlar.common.cluster.ReplicaCheck;
-import dev.ashlar.common.disk.FreeSpace;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.memory.Account;
@@ -162,8 +161,9 @@ final class ArchiveReads {
         }
     }
 
-    private void checkDiskSpace() throws IOException {
-        if (FreeSpace.of(dataDirectory) < freeBytesMin) {
+    /** Runs before each write, so it avoids {@code Files.getFileStore}, which parses the whole mount table. */
+    private void checkDiskSpace() {
+        if (dataDirectory.toFile().getUsableSpace() < freeBytesMin) {
             throw new ApiException(
                     ErrorCode.DISK_FULL, "the disk of this store has too little space to keep a checkpoint");
         }
