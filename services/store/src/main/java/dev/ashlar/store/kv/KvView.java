@@ -11,7 +11,6 @@ import java.util.function.LongConsumer;
 import com.google.protobuf.ByteString;
 
 import dev.ashlar.common.Limits;
-import dev.ashlar.etcd.proto.KeyCount;
 import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyspaceList;
@@ -115,14 +114,7 @@ public final class KvView implements AutoCloseable {
 
     /** Counts the keys of a keyspace, which takes as long as the disk needs. */
     public long countKeys(int number) throws IOException {
-        long keys = 0;
-        ByteString last = ByteString.EMPTY;
-        do {
-            KeyCount page = Keyspace.view(rows, number).countAfter(last, PART_ITEMS);
-            keys += page.getKeys();
-            last = page.getLastKey();
-        } while (!last.isEmpty());
-        return keys;
+        return TableSource.ofKeyspace(rows, number).count();
     }
 
     private static Optional<Item> item(StoredKey key) throws IOException {
@@ -146,6 +138,9 @@ public final class KvView implements AutoCloseable {
 
     /** Counts the keys of {@code /v1/kv}, which takes as long as the disk needs. */
     public long countKeys() throws IOException {
+        if (keys() instanceof TableSource table) {
+            return table.count();
+        }
         long count = 0;
         for (List<StoredKey> part = part(keys(), NameRange.ALL);
                 !part.isEmpty();

@@ -396,6 +396,13 @@ class TwoApisModelTest {
                 .isEqualTo(reverse ? model.items().reversed() : model.items());
 
         assertThat(range(0)).isEqualTo(model.keyValues());
+        try (KvView view = kv.shard.reader().view()) {
+            assertThat(view.countKeys(Keyspaces.DEFAULT))
+                    .isEqualTo(model.keyValues().size());
+            if (kv.shard.reader().keyTable().isComplete()) {
+                assertThat(view.countKeys()).isEqualTo(model.keyValues().size());
+            }
+        }
         long old = model.revision - random.nextInt(8);
         if (old >= compacted && model.past.containsKey(old)) {
             assertThat(range(old)).isEqualTo(model.past.get(old));

@@ -87,6 +87,17 @@ public final class TableSource implements KeySource {
         }
     }
 
+    /** Counts the keys in one scan. Outside a restore it reads no version. */
+    public long count() throws IOException {
+        boolean isRestoring = isRestoring();
+        long[] keys = {0};
+        table.scanLazily(rows.newest(ByteString.EMPTY), rows.end(RowKeys.NEWEST), (_, value) -> {
+            keys[0] += isRestoring && Versions.version(value.bytes()).getCreateSequence() == 0 ? 0 : 1;
+            return true;
+        });
+        return keys[0];
+    }
+
     /**
      * The versions of a key that some of its changes replaced, by the ETags of those changes. A change has no entry if it created
      * the key, or if a compaction has deleted the version. Reads the key's versions back to the oldest of the changes.
