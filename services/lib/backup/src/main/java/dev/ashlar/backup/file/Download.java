@@ -2,7 +2,6 @@ package dev.ashlar.backup.file;
 
 import java.io.BufferedOutputStream;
 import java.io.FilterInputStream;
-import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -81,32 +80,11 @@ public final class Download {
     /** Writes a backup to a file and syncs it. The caller renames or deletes the file, also after a failure. */
     public static Backup toPart(Path part, Source source) throws IOException, InterruptedException {
         try (FileChannel channel = FileChannel.open(part, CREATE, WRITE, TRUNCATE_EXISTING)) {
-            Backup contents = source.writeTo(new BufferedOutputStream(new SteadySync(channel), BUFFER_BYTES));
+            SteadySync file = new SteadySync(Channels.newOutputStream(channel), () -> channel.force(false));
+            Backup contents = source.writeTo(new BufferedOutputStream(file, BUFFER_BYTES));
+            file.awaitSync();
             channel.force(true);
             return contents;
-        }
-    }
-
-    /** Syncs a file as it grows. One large sync at the end would delay the Raft log of a store on the same disk. */
-    private static final class SteadySync extends FilterOutputStream {
-        private static final int SYNC_BYTES = 4 << 20;
-
-        private final FileChannel file;
-        private long unsyncedBytes;
-
-        SteadySync(FileChannel file) {
-            super(Channels.newOutputStream(file));
-            this.file = file;
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) throws IOException {
-            out.write(bytes, offset, length);
-            unsyncedBytes += length;
-            if (unsyncedBytes >= SYNC_BYTES) {
-                file.force(false);
-                unsyncedBytes = 0;
-            }
         }
     }
 
