@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -57,7 +58,7 @@ public final class Download {
         part.toFile().deleteOnExit(); // for Ctrl-C
         try {
             Backup contents = toPart(part, source);
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+            publish(part, file);
             return contents;
         } finally {
             Files.deleteIfExists(part);
@@ -69,6 +70,8 @@ public final class Download {
         Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
         try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {
             directory.force(true);
+        } catch (AccessDeniedException unreadable) {
+            // A write-only directory cannot be synced, and neither can any directory on Windows. The file is complete.
         }
     }
 
