@@ -13,7 +13,7 @@ replacements:
       - select: {kind: StatefulSet, name: coordinator}
         fieldPaths: ['spec.template.spec.containers.[name=coordinator].env.[name=ASHLAR_VERSION].value']
         options: {create: true}
-# Version, replicas and settings are in overlays/rolling. Use `make switch` for this path: see gitops/README.md.
+# Version, replicas and settings are in overlays/rolling. Use `make switch` for this path: see docs/operations/environments.md.
 resources:
   - ../../rolling/coordinator
 components:

@@ -13,7 +13,7 @@ replacements:
       - select: {kind: StatefulSet, name: store}
         fieldPaths: ['spec.template.spec.containers.[name=store].env.[name=ASHLAR_VERSION].value']
         options: {create: true}
-# Version, replicas and settings are in overlays/rolling. Use `make switch` for this path: see gitops/README.md.
+# Version, replicas and settings are in overlays/rolling. Use `make switch` for this path: see docs/operations/environments.md.
 resources:
   - ../../rolling/store
 components:

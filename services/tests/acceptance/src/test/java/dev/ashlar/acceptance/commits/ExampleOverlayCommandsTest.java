@@ -51,6 +51,8 @@ class ExampleOverlayCommandsTest {
 
     @Test
     void recoveryRestoresTheNamedFileAndEndsAsProduction() throws Exception {
+        user.run("echo restoreFrom=/backup/FILE >> gitops/overlays/rolling/parameters.env");
+        user.push();
         deploy("recovery");
         assertThat(user.render(folder).only("Job").findValue("args"))
                 .map(JsonNode::asText)
@@ -58,8 +60,10 @@ class ExampleOverlayCommandsTest {
 
         run("bin/rollout switch automatic && bin/rollout scale 5");
 
-        assertThat(user.running(folder, STORES)).isEqualTo("1.2.0 x5 partition 1000000");
+        assertThat(user.running(folder, STORES)).isEqualTo(Programs.VERSION + " x5 partition 1000000");
         assertThat(user.render(folder).objects()).map(Rendering::id).doesNotContain("Job/restore");
+        run("bin/rollout switch rolling");
+        assertThat(user.running(folder, STORES)).isEqualTo(Programs.VERSION + " x5 partition 0");
     }
 
     @Test
@@ -137,7 +141,7 @@ class ExampleOverlayCommandsTest {
     private void deploy(String name) throws Exception {
         folder = "gitops/overlays/" + name;
         user.run(Files.readAllLines(user.file(folder + "/README.md")).stream()
-                .filter(line -> line.matches(" {4}(export|echo|git|.*/make-overlay) .*"))
+                .filter(line -> line.matches(" {4}(export|grep|git|.*/make-overlay) .*"))
                 .collect(Collectors.joining("\n", "set -e; git config push.default current\n", "")));
 
         assertThat(user.git("diff", "--name-only", "HEAD~", "origin/main").lines())
