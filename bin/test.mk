@@ -182,10 +182,18 @@ test-native: build $(NATIVE_STAMP) $(NATIVE_CLI)
 e2e: jdk
 	JAVA_HOME="$(JDK)" NATIVE=$(NATIVE) services/tests/e2e/run $(DRILLS)
 
+# These drills need an overlay, so ENVIRONMENT=partitioned gives them the one in their line `# Environment:`.
+OVERLAY_DRILLS = all-volumes-lost backup-s3 life-beside partitioned-release partitioned-rollback point-in-time quorum-loss
+stated_environment = $(shell sed -n 's/^. Environment: //p' services/tests/e2e/drills/$1.sh)
+drill_environment = $(or $(filter-out $(if $(filter $1,$(OVERLAY_DRILLS)),partitioned),$(ENVIRONMENT)),$(call stated_environment,$1),partitioned)
+RUN_APART = $(if $(filter-out partitioned,$(ENVIRONMENT)),,$(OVERLAY_DRILLS))
+ALL_DRILLS = $(shell cd services/tests/e2e/drills && ls -1 *.sh | sed 's/\.sh$$//' | sort -u | grep -vxFf order | cat order - | grep '^[a-z]')
+run_drills = JAVA_HOME="$(JDK)" NATIVE=$(NATIVE) ENVIRONMENT=$1 services/tests/e2e/run
+
 # Every drill, into target/drills/report.md; one by name: make drill-node-cut (NATIVE=1)
 drills: jdk
-	JAVA_HOME="$(JDK)" NATIVE=$(NATIVE) ENVIRONMENT=$(or $(ENVIRONMENT),partitioned) services/tests/e2e/run --report $$(cd services/tests/e2e/drills && ls -1 *.sh | sed 's/\.sh$$//' | sort -u | grep -vxFf order | cat order - | grep -v '^#')
+	$(call run_drills,$(or $(ENVIRONMENT),partitioned)) --report $(filter-out $(RUN_APART),$(ALL_DRILLS))
+	$(foreach drill,$(RUN_APART),$(call run_drills,$(call drill_environment,$(drill))) --report first-sync $(drill) &&) true
 
 drill-%: jdk
-	JAVA_HOME="$(JDK)" NATIVE=$(NATIVE) ENVIRONMENT=$(or $(ENVIRONMENT),$(shell sed -n 's/^. Environment: //p' services/tests/e2e/drills/$*.sh),partitioned) \
-	  services/tests/e2e/run first-sync $*
+	$(call run_drills,$(call drill_environment,$*)) first-sync $*

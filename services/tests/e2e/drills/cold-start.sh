@@ -1,4 +1,5 @@
 # All pods of both services are killed at once: everything comes back by itself, with all data.
+# Environment: overlays/rolling
 client_up
 load_start cold
 eventually 120 "writes" in_client "[ \$(wc -l < /tmp/cold.log) -ge 100 ]"

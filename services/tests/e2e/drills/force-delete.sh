@@ -1,5 +1,6 @@
 # The node of store-2 is cut off with its process alive, and somebody force-deletes the pod. The old process serves no linearizable read and
 # acknowledges no write; no write is lost; when the node is back the old process ends and store-2 goes on with its data.
+# Environment: overlays/partitioned SEPARATE_NODES=1
 client_up
 put "$(service_url)" drill/fence old
 old_ip=$(pod_field store-2 '{.status.podIP}') uid=$(pod_field store-2 '{.metadata.uid}')

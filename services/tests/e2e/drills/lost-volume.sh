@@ -1,5 +1,6 @@
 # The volume of store-2 is lost with its claim: the pod comes back empty under its name and is rebuilt from the others.
 # FILL_MIB=1024 writes as much before: how long does it take to copy?
+# Environment: overlays/rolling
 client_up
 put "$(service_url)" drill/before-loss kept
 [ "${FILL_MIB:-0}" = 0 ] || fill "$FILL_MIB"

@@ -1,4 +1,5 @@
 # Each pod has a name and a volume of its own, and DNS says so: SRV records of both named ports, one for each pod.
+# Environment: overlays/rolling
 client_up
 for i in 0 1 2; do
   claim=$(pod_field "store-$i" '{.spec.volumes[?(@.name=="data")].persistentVolumeClaim.claimName}')

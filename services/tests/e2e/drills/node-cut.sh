@@ -1,4 +1,5 @@
 # The node of store-2 loses its network: writes go on through the other two; the node returns and nothing is lost.
+# Environment: overlays/partitioned SEPARATE_NODES=1
 client_up
 cut_off_store cut
 node_fault heal "$node" > /dev/null

@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2154 # sourced by ../run
 # A release with a manual partition: one commit makes store-2 the canary, and each further commit updates one more store.
 # A deleted pod below the partition returns with the old version. No request fails.
+# Environment: overlays/partitioned
 client_up
 old=$(current_version store)
 next_version

@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # sourced by ../run
 # A version that crashes stops at the partition, and `make rollback` takes the canary back. No request fails.
+# Environment: overlays/partitioned
 client_up
 old=$(current_version store) others=$(old_pods)
 next_version

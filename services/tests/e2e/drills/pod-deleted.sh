@@ -1,4 +1,5 @@
 # A deleted pod comes back under its name, with its volume and its data, while writes go on.
+# Environment: overlays/rolling
 client_up
 put "$(service_url)" drill/before-delete kept
 volume=$(kn get pvc data-store-1 -o 'jsonpath={.spec.volumeName}')

@@ -1,4 +1,5 @@
 # What a StatefulSet gives and a ReplicaSet does not: after a delete the pod of the set comes back under its name, the other under a new one.
+# Environment: overlays/rolling
 kn_client() { k -n "$client_namespace" "$@"; }
 client_up
 kn_client apply -f - > /dev/null << Y

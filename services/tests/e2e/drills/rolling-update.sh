@@ -1,4 +1,5 @@
 # One push of a tag: the stores restart one after the other, highest ordinal first, and no request fails.
+# Environment: overlays/rolling
 client_up
 old=$(current_version store)
 next_version
