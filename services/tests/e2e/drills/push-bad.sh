@@ -10,6 +10,7 @@ push_version "ASHLAR_ETCD_DEFAULT_HOSTS=rollout-probe-$(cluster_view | sed -n 's
 is_taken_back "$old" "$others" 'store-2 has returned a wrong result'
 ! followed=$(rollout release "$new") || die "make release has reported success: $followed"
 [[ $followed == *'wrong result'* ]] || die "make release gives no reason: $followed"
+wrong_results=$(head_commit)
 
 # The next version renames its HTTP port, so the NetworkPolicy keeps the other stores from forwarding requests to it.
 kn apply -f - > /dev/null << Y
@@ -43,8 +44,11 @@ no_write_lost
 kn delete networkpolicy all-but-stores > /dev/null
 eventually 60 "the probes' keyspace is deleted" probes_are_gone
 
+# A rollback changes only the tag, and would keep the renamed port. So it starts from the first bad version.
+git -C "$(deployed)" read-tree -u --reset "$wrong_results"
+push_revision "Return to the first bad version"
+is_taken_back "$old" "$others" 'store-2 has returned a wrong result'
 followed=$(rollout rollback) || die "$followed"
 [ "$(current_version store)" = "$old" ] || die "make rollback has returned to a rejected tag: $followed"
 seen "make rollback returns to $old, past the rejected tag"
-revert_to "$good" "Reset the retry"
-wait_app store 120
+git -C "$(deployed)" diff --quiet "$good" || die "the rollback has not restored the first commit's files"
