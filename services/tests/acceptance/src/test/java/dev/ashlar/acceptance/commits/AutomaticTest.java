@@ -13,7 +13,7 @@ class AutomaticTest {
     private static final String CLUSTER = """
             cluster() {
               case $* in
-                *port-forward*) echo 'Forwarding from 127.0.0.1:1 -> 9000' ;;
+                *port-forward*) echo 'Forwarding from 127.0.0.1:1 -> 9000'; exec sleep 60 ;;
                 *name=coordinator*) echo coordinator-0 ;;
                 *ASHLAR_VERSION*) echo "${IMAGES:-}" ;;
                 *applications*) echo "Synced|Healthy|$(git rev-parse HEAD)|Succeeded|" ;;
