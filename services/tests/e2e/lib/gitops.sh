@@ -212,9 +212,8 @@ release_is_reverted() { # TAG REASON-PATTERN
   seen "all stores on $old again $(ms_since "$began") after the command. $reason"
 }
 
-# Builds the images of an earlier commit with that commit as their tag. The deployed repository gets a commit with the
-# manifests of that release, and then the parameters, not yet committed.
-replace_by_release() { # COMMIT
+# Builds the images of an earlier commit in $work/release-COMMIT, with that commit as their tag.
+release_images() { # COMMIT
   local built source=$work/release-$1
   built=$(bin/build-release "$1")
   # In a copy, because the build of the images replaces the jars that other tests start.
@@ -222,6 +221,12 @@ replace_by_release() { # COMMIT
   MAVEN_OPTS="-Dmaven.compiler.useIncrementalCompilation=false ${MAVEN_OPTS:-}" \
     make -s -C "$source" images REGISTRY="${PUSH_REGISTRY:-$REGISTRY}" PLAIN_HTTP="${PLAIN_HTTP:-false}" TAG="$1" NATIVE= \
     ${BASE_JVM_IMAGE:+BASE_JVM_IMAGE="$BASE_JVM_IMAGE"} > "$work/released" 2>&1 || die "no images of $1: $(tail -3 "$work/released")"
+}
+
+# Builds those images. The deployed repository gets a commit with the manifests of that release, and then the parameters,
+# not yet committed.
+replace_by_release() { # COMMIT
+  release_images "$1"
   rm -r "$(deployed)/gitops"
   git archive "$1" gitops | tar x -C "$(deployed)"
   push "The manifests of $1"
