@@ -61,6 +61,7 @@ manifests: jdk
 	$(MVN) -q -Dquick test -pl services/tests/acceptance -am -Dtest=ManifestDriftTest -Dsurefire.failIfNoSpecifiedTests=false -Dashlar.manifests.write=true
 
 images: jdk $(if $(NATIVE),$(NATIVE_STAMP))
+	@echo "Packaging the store and the coordinator, and pushing them to $(REGISTRY), which can take some minutes"
 ifneq ($(NATIVE),)
 	@echo "Images of the native executables built with: $(BUILT_WITH)"
 	JAVA_HOME="$(JDK)" bin/native images $(NATIVE_ARGS) $(IMAGE_ARGS)

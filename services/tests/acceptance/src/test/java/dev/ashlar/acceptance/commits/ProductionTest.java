@@ -288,6 +288,15 @@ class ProductionTest {
     }
 
     @Test
+    void hintsNameTheVariablesThatAnOverlayNeeds() throws Exception {
+        String emptyRegistry = "curl() { echo 404; }; export -f curl; ";
+
+        assertThat(user.refused(SELECT + emptyRegistry + "bin/rollout release 2.10"))
+                .contains("make images TAG=2.10 REGISTRY=...");
+        assertThat(user.run("WAIT=1 bin/rollout scale 5")).contains("has had no effect: set OVERLAY");
+    }
+
+    @Test
     void aManualPartitionReplacesTheAutomaticRollout() throws Exception {
         assertThat(user.refused(SELECT + "bin/rollout rollback")).contains("no release of store before 1.10");
 
