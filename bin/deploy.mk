@@ -69,7 +69,7 @@ else
 	$(PACKAGE) -pl $(SERVICES) -am $(IMAGE_ARGS) -Dquarkus.jib.platforms=$(PLATFORMS)
 endif
 	@echo "Pushed $(REGISTRY)/$(IMAGE_PREFIX)store:$(TAG) and $(REGISTRY)/$(IMAGE_PREFIX)coordinator:$(TAG)"
-	$(if $(and $(filter images,$(MAKECMDGOALS)),$(filter file,$(origin TAG))),@bin/first-version $(TAG))
+	$(if $(and $(filter images,$(MAKECMDGOALS)),$(filter file,$(origin TAG))),@REGISTRY="$(REGISTRY)" bin/first-version $(TAG))
 
 # For one platform, since a container engine takes no index of images.
 KIND ?= kind

@@ -92,7 +92,8 @@ class ExampleOverlayCommandsTest {
     @Test
     void theStepAfterMakeImagesIsMakeOverlayUntilTheOverlayIsFilledIn() throws Exception {
         folder = "gitops/overlays/rolling";
-        assertThat(run("bin/first-version 2")).contains("TAG=2 gitops/production/make-overlay " + folder);
+        assertThat(run("REGISTRY=images.example/you bin/first-version 2"))
+                .contains("TAG=2 gitops/production/make-overlay " + folder + " images.example/you");
 
         deploy("rolling");
 
