@@ -8,9 +8,11 @@
    asked for real at the beginning, since some calls need the newest data format.
 4. No process may have written an error into its log.
 5. The control: a copy of the store's document with planted faults (planted.py), each of which must be found.
+6. The calls that succeed only while a new cluster waits for its restore, each on a cluster of its own.
 """
 
 import argparse
+import contextlib
 import hashlib
 import json
 import os
@@ -23,6 +25,9 @@ import subprocess
 import sys
 import time
 import urllib.request
+
+import requests
+from schemathesis import openapi
 
 import hooks
 import planted
@@ -37,7 +42,7 @@ UNAVAILABLE_MAX = 2
 
 
 class Cluster:
-    def __init__(self):
+    def __init__(self, data="data", **settings):
         self.token = secrets.token_hex(24)
         self.id = None  # known once the cluster is whole
         self.offset = free_offset()
@@ -53,9 +58,10 @@ class Cluster:
             ASHLAR_AUTH_PEER_TOKEN_FILE=str(WORK / "peer"),
             ASHLAR_LOG_RESERVE="true",
             ASHLAR_DEV_JAVA_OPTS=os.environ.get("ASHLAR_DEV_JAVA_OPTS", "-Xmx384m"),
+            **settings,
         )
         self.log = open(WORK / "dev.log", "w")
-        command = [HOME / "bin" / "ashlar", "dev", "--fresh", "--shards", "6", "--data", WORK / "data", "--port-offset", self.offset]
+        command = [HOME / "bin" / "ashlar", "dev", "--fresh", "--shards", "6", "--data", WORK / data, "--port-offset", self.offset]
         self.process = subprocess.Popen([str(word) for word in command], env=environment, stdout=self.log,
                                         stderr=subprocess.STDOUT, stdin=subprocess.DEVNULL, start_new_session=True)
 
@@ -82,6 +88,16 @@ class Cluster:
         while not self.whole():
             if self.process.poll() is not None or time.monotonic() > end:
                 sys.exit(f"the cluster is not whole {what}:\n{(WORK / 'dev.log').read_text()}\n{self.views()}")
+            time.sleep(0.5)
+
+    def await_seeding(self, state):
+        end = time.monotonic() + READY_S
+        while True:
+            with contextlib.suppress(OSError):
+                if all(self.ask(url + "/v1/seed")["state"] == state for url in self.stores):
+                    return
+            if self.process.poll() is not None or time.monotonic() > end:
+                sys.exit(f"the seeding is not {state}:\n{(WORK / 'dev.log').read_text()}")
             time.sleep(0.5)
 
     def views(self):
@@ -209,6 +225,21 @@ def generated_clients_work(url, cluster):
     return good
 
 
+def end_the_wait(method, body=None):
+    """Calls /v1/seed on a cluster that waits for its restore, and returns the call as hooks.py counts it."""
+    operation = openapi.from_path(HOME / "docs" / "openapi" / "store.yaml")["/v1/seed"][method]
+    cluster = Cluster("waiting", ASHLAR_AWAIT_RESTORE="true")
+    try:
+        cluster.await_seeding("waiting")
+        headers = {"Authorization": "Bearer " + cluster.token, "Content-Type": "application/octet-stream"}
+        response = requests.request(method, cluster.stores[0] + "/v1/seed", data=body, headers=headers, timeout=READY_S)
+        print(f"a waiting cluster: {method} /v1/seed, {response.status_code} {response.text.strip()}", flush=True)
+        operation.validate_response(response)
+        return f"{method} /v1/seed {response.status_code}"
+    finally:
+        cluster.stop()
+
+
 def calls_without_success(answers):
     """Documented calls of which nothing was seen but refusals: the generator never got through to them."""
     seen = {}
@@ -240,6 +271,9 @@ def main():
         orders = cluster.coordinators[coordinator]
         cluster.ask(f"{cluster.stores[store]}/v1/keyspaces/{hooks.KEYSPACE}", "PUT")
         good = generated_clients_work(cluster.stores[store], cluster)
+        checkpoint = WORK / "data" / "checkpoint.backup"
+        subprocess.run([HOME / "bin" / "ashlar", "-e", cluster.stores[store], "backup", "--checkpoint", checkpoint],
+                       env=dict(os.environ, ASHLAR_TOKEN=cluster.token), timeout=READY_S, check=True)
         runs = [
             hold("store", "store.yaml", cluster.stores[store], cluster, options, ["--exclude-path", "/v1/restore"]),
             hold("coordinator", "coordinator.yaml", orders, cluster, options, ["--exclude-tag", "orders"]),
@@ -253,11 +287,6 @@ def main():
         cluster.ask(f"{orders}/v1/stores/store-{store}/undrain", "POST")
         cluster.await_whole("after the orders")
         good &= all(run[0] for run in runs)
-        for what, (_, counts) in zip(("store", "coordinator"), runs):
-            refused = calls_without_success(counts["answers"])
-            if refused:
-                print(f"{what}: only refusals were seen of {', '.join(refused)}")
-                good = False
         excused = set().union(*(counts["excused"] for _, counts in runs))
         print(f"exemptions that nothing needed: {', '.join(sorted(hooks.EXCUSES - excused)) or 'none'}")
         errors = list(cluster.errors())
@@ -267,6 +296,13 @@ def main():
         good &= control(cluster.stores[store], cluster, options)
     finally:
         cluster.stop()
+    for call in (end_the_wait("PUT", checkpoint.read_bytes()), end_the_wait("DELETE")):
+        runs[0][1]["answers"][call] = 1
+    for what, (_, counts) in zip(("store", "coordinator"), runs):
+        refused = calls_without_success(counts["answers"])
+        if refused:
+            print(f"{what}: only refusals were seen of {', '.join(refused)}")
+            good = False
     print(f"docs/openapi and the processes {'agree' if good else 'do NOT agree'}, {time.monotonic() - began:.0f} s; "
           f"what was found is in {WORK.relative_to(HOME)}")
     sys.exit(0 if good else 1)
