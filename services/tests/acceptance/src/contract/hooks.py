@@ -177,6 +177,9 @@ def excuse_of(kind, operation, case, response):
     if operation == "get" and response.status_code == 200 and kind in (
             "MalformedMediaType", "ContentDeserializationError", "UndefinedContentType"):
         return "the Content-Type of a value"
+    # On a fast machine, the invalid tokens of this check exceed the limit on failed logins. They are still refused.
+    if kind == "IgnoredAuth" and response.status_code == 429 and "too many invalid tokens" in response.text:
+        return "throttled logins"
     if kind == "AcceptedNegativeData" and has_bare_flag(case, response):
         return "a bare flag is true"
     # What was not valid has no form in an address: an empty list of values, or what before_call has put in its place.
