@@ -23,6 +23,7 @@ import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.MessageStream;
 
 /**
  * The store's program with the argument {@code recover}: makes a backup from disks, an archive or a checkpoint, and
@@ -53,13 +54,16 @@ public final class RecoverCommand {
      * Runs the command, and returns its exit code: 0 done, 2 wrong arguments, 3 refused. The Job ends with 1 when another
      * attempt may succeed.
      */
-    public static int run(String[] words, Map<String, String> environment, PrintStream out, PrintStream err) {
+    public static int run(String[] words, Map<String, String> environment, PrintStream stdout, PrintStream stderr) {
+        // Messages quote the contents of disks and buckets.
+        PrintStream out = new MessageStream(stdout);
+        PrintStream err = new MessageStream(stderr);
         RecoverArguments arguments;
         try {
             arguments = RecoverArguments.parse(List.of(words).subList(1, words.length));
         } catch (ApiException invalid) {
             err.println("recover: " + invalid.getMessage());
-            err.println(RecoverArguments.USAGE);
+            stderr.println(RecoverArguments.USAGE);
             return USAGE;
         }
         try {
