@@ -2,6 +2,7 @@ package dev.ashlar.store.api;
 
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -14,6 +15,7 @@ import io.vertx.ext.web.RoutingContext;
 import dev.ashlar.access.Access;
 import dev.ashlar.access.audit.Actor;
 import dev.ashlar.access.call.CallPath;
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.access.call.Kind;
 import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.access.filter.KeyspacePath;
@@ -31,7 +33,12 @@ import dev.ashlar.store.audit.KeySpan;
  */
 @Singleton
 class RequestRecorder {
-    private static final Pattern ARCHIVER = Pattern.compile("/v1/archive(/(marks|entries|checkpoints)/\\d+)?");
+    private static final String ARCHIVE = HttpCall.ARCHIVE_REPORT.path();
+    private static final Pattern ARCHIVER = Pattern.compile(CallPath.all().stream()
+            .map(CallPath::template)
+            .filter(template -> template.startsWith(ARCHIVE))
+            .map(template -> template.replace("{shard}", "\\d+"))
+            .collect(Collectors.joining("|")));
 
     private final RequestMetrics metrics;
     private final AccessLog accessLog;
@@ -79,8 +86,8 @@ class RequestRecorder {
      * Whether a path is one of the continuous backup's endpoints below {@code /v1/archive}. False for a path that the
      * router normalizes to another route, such as {@code /v1/archive/../txn}.
      */
-    private static boolean isOfArchiver(String path) {
-        return path.startsWith("/v1/archive") && ARCHIVER.matcher(path).matches();
+    static boolean isOfArchiver(String path) {
+        return path.startsWith(ARCHIVE) && ARCHIVER.matcher(path).matches();
     }
 
     /**
