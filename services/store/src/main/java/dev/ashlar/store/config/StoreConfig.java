@@ -115,7 +115,7 @@ public interface StoreConfig {
     @WithDefault("33554432")
     long minFreeBytes();
 
-    /** Maximum size of a value, in bytes. */
+    /** Maximum size of a value in the HTTP API, in bytes. */
     @WithDefault("1048576")
     int valueBytesMax();
 
