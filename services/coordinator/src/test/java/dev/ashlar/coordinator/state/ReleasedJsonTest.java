@@ -21,9 +21,17 @@ import dev.ashlar.common.cluster.Event;
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.cluster.HeartbeatRequest;
 import dev.ashlar.common.cluster.HeartbeatResponse;
+import dev.ashlar.common.cluster.OrderType;
+import dev.ashlar.common.cluster.Phase;
+import dev.ashlar.common.cluster.Readiness;
 import dev.ashlar.common.cluster.RegisterRequest;
 import dev.ashlar.common.cluster.RegisterResponse;
+import dev.ashlar.common.cluster.ReplicaKind;
+import dev.ashlar.common.cluster.ReplicaRole;
+import dev.ashlar.common.cluster.SeedState;
 import dev.ashlar.common.cluster.StopRequest;
+import dev.ashlar.common.cluster.StoreState;
+import dev.ashlar.common.cluster.Word;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -46,6 +54,16 @@ class ReleasedJsonTest {
             AdminAnswer.class,
             BootstrapStatus.class);
 
+    /** Enums that the records hold as strings, so that no component has their type. */
+    private static final List<Class<? extends Word>> WORDS = List.of(
+            OrderType.class,
+            Phase.class,
+            Readiness.class,
+            ReplicaKind.class,
+            ReplicaRole.class,
+            SeedState.class,
+            StoreState.class);
+
     private final Set<String> fields = new TreeSet<>();
 
     @Test
@@ -55,6 +73,9 @@ class ReleasedJsonTest {
             add(command.name(), command.value());
         }
         Stream.concat(ROWS.stream(), MESSAGES.stream()).forEach(type -> add(type.getSimpleName(), type));
+        for (Class<? extends Word> type : WORDS) {
+            Stream.of(type.getEnumConstants()).forEach(value -> fields.add(type.getSimpleName() + " " + value.word()));
+        }
 
         assertThat(fields).containsAll(Files.readAllLines(RELEASED));
 
