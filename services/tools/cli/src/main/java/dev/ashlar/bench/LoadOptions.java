@@ -95,13 +95,14 @@ public final class LoadOptions {
         return valueBytes;
     }
 
-    /** Generates the keys and values of a run. */
+    /** Generates the keys and values of a benchmark run. */
     public Payload payload() {
         return Payload.of(KEY_PREFIX, keys, keyBytes, valueBytes, 42);
     }
 
     /**
-     * Generates the values and at least {@link #keys} keys. For transactions, keys come in groups that share a shard.
+     * Generates the benchmark's keys and values. If the workloads include transactions, the keys come in groups that
+     * hash to the same shard, and the key count is rounded up to whole groups.
      */
     public Payload payload(List<Workload> workloads) {
         int groups = (keys + Payload.GROUP - 1) / Payload.GROUP;

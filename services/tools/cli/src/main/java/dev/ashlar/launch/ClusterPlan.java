@@ -21,12 +21,12 @@ public record ClusterPlan(int stores, int coordinators, int shards, Path data, P
         Ports of(Service service, int ordinal);
     }
 
-    /** Three replicas of each shard, or as many as there are stores. */
+    /** Number of replicas per shard: three, or the number of stores if there are fewer. */
     public int replicationFactor() {
         return Math.min(REPLICAS_MAX, stores);
     }
 
-    /** How many processes of a service there are. */
+    /** Number of processes of the given kind (store or coordinator) in the cluster. */
     public int count(Service service) {
         return service == Service.STORE ? stores : coordinators;
     }

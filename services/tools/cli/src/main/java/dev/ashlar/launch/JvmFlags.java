@@ -8,9 +8,9 @@ import java.util.List;
  *
  * <ul>
  *   <li>Heaps are small, and the serial collector has no threads that wake up while idle.
- *   <li>Classes take 40 MiB, so a larger initial metaspace saves two full collections at startup.
+ *   <li>Loaded classes take 40 MiB, so a larger initial metaspace saves two full collections at startup.
  *   <li>Coordinators use only the C1 compiler: their work is light, and recompiling would dominate their first minutes.
- *   <li>A store's objects live for two young collections. Unless they may fill the survivor space, half of them are
+ *   <li>A store's objects live for two young collections. Without a high {@code TargetSurvivorRatio}, half of them are
  *       promoted to the old generation just before they die.
  * </ul>
  */

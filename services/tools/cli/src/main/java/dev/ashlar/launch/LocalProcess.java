@@ -28,7 +28,10 @@ public class LocalProcess implements AutoCloseable {
     private volatile List<String> command;
     private volatile Process process;
 
-    /** Creates the process without starting it. {@code environment} is added to this program's environment. */
+    /**
+     * Describes a child process without starting it. The variables in {@code environment} are added to those that the
+     * child inherits.
+     */
     public LocalProcess(String name, List<String> command, Map<String, String> environment, Path log) {
         this.name = name;
         this.command = List.copyOf(command);

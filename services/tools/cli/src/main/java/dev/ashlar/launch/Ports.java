@@ -2,7 +2,10 @@ package dev.ashlar.launch;
 
 import java.util.List;
 
-/** The ports of one process on 127.0.0.1: API, health and metrics, Raft peers. */
+/**
+ * The three ports of a server process on 127.0.0.1: one for the HTTP API, one for health checks and metrics, and one
+ * for Raft traffic.
+ */
 public record Ports(int http, int management, int peer) {
     public List<Integer> all() {
         return List.of(http, management, peer);

@@ -31,8 +31,8 @@ public record Programs(Path home) {
         if (!given.isEmpty()) {
             return new Programs(Path.of(given).toAbsolutePath());
         }
-        // The OS reports the executable's path with symbolic links resolved, so a link to a release's ashlar finds that
-        // release. On a JVM, the path is that of `java`.
+        // The OS reports the running executable's path with symbolic links resolved, so the release directory is found
+        // even if `ashlar` was started through a link. On a JVM, the path is that of `java`.
         Path running = Path.of(ProcessHandle.current().info().command().orElse("ashlar"));
         return find(running.toAbsolutePath(), Path.of("").toAbsolutePath());
     }
@@ -53,7 +53,10 @@ public record Programs(Path home) {
                 + " link to it: a copy of that file alone starts no cluster.");
     }
 
-    /** Whether these are the native executables of a release, which has no jars. */
+    /**
+     * Whether the server programs come from an unpacked release, which has only native executables, rather than from a
+     * source checkout.
+     */
     public boolean isRelease() {
         return Files.isRegularFile(home.resolve(LIB).resolve(released(Service.STORE)));
     }
@@ -69,7 +72,7 @@ public record Programs(Path home) {
         return home.isEmpty() ? Path.of("") : Path.of(home, "bin", "java");
     }
 
-    /** The runnable jar of a service. Throws {@link NotBuiltException}. */
+    /** Returns the path of a service's runnable jar. Throws {@link NotBuiltException} if the jar is missing. */
     public Path jar(Service service) {
         Path jar = target(service).resolve("quarkus-app/quarkus-run.jar");
         if (!Files.isRegularFile(jar)) {
@@ -78,7 +81,10 @@ public record Programs(Path home) {
         return jar;
     }
 
-    /** The native executable of a service, with RocksDB's library beside it. Throws {@link NotBuiltException}. */
+    /**
+     * Returns the path of a service's native executable. Throws {@link NotBuiltException} if the executable is missing,
+     * or if RocksDB's JNI library is not in the same directory.
+     */
     public Path executable(Service service) {
         boolean release = isRelease();
         Path folder = release ? home.resolve(LIB) : target(service);
@@ -90,7 +96,7 @@ public record Programs(Path home) {
                 }
             }
         } catch (IOException noFolder) {
-            // A missing folder means "not built", which is reported below.
+            // A missing directory means a missing executable, which the exception below reports.
         }
         throw new NotBuiltException("there is no native executable " + folder + "/" + name + " with " + ROCKSDB
                 + " beside it. " + (release ? "Unpack the release again." : "Run `make native-build` first."));
@@ -98,7 +104,7 @@ public record Programs(Path home) {
 
     /**
      * Returns the command line that runs a service on a JVM. The options in {@code more} override the defaults. The JVM
-     * uses the {@link StartCache} of this build, if there is one.
+     * uses the ahead-of-time cache ({@link StartCache}) if that is up to date.
      */
     public List<String> jvm(Path java, Service service, List<String> more) {
         List<String> command = javaWithOptions(java, service, more);

@@ -24,19 +24,20 @@ record StartCache(Service service, Path jar) {
         return jar.getParent().resolveSibling("start.aot");
     }
 
-    /** Whether the cache exists and is newer than the jar. */
+    /** Whether the JVM's ahead-of-time cache file exists and is newer than the service's jar. */
     boolean isFresh() {
         return file().toFile().lastModified() > jar.toFile().lastModified();
     }
 
     /**
-     * The {@code java} arguments that start the service: with the cache if it is fresh, otherwise with {@code -jar}.
+     * The {@code java} arguments that start the service: with the ahead-of-time cache if that is newer than the
+     * service's jar, otherwise with a plain {@code -jar}.
      */
     List<String> arguments() {
         return isFresh() ? withClassPath("-XX:AOTCache=" + file()) : List.of("-jar", jar.toString());
     }
 
-    /** The arguments of {@code java} that start the service and write a cache when it ends. */
+    /** The {@code java} arguments that start the service and make the JVM write an ahead-of-time cache on exit. */
     List<String> recordingArguments(Path output) {
         return withClassPath("-XX:AOTCacheOutput=" + output);
     }

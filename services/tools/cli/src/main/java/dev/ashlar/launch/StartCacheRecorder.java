@@ -38,7 +38,10 @@ public final class StartCacheRecorder {
         this.caches = caches;
     }
 
-    /** Creates the JVM's ahead-of-time cache for each service of this checkout, unless it is newer than the jar. */
+    /**
+     * Records the JVM's ahead-of-time caches for the store and the coordinator. Does nothing if both caches are newer
+     * than their jars.
+     */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Programs programs = Programs.find();
         List<StartCache> caches = Stream.of(Service.values())

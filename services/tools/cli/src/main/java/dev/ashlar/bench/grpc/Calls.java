@@ -14,10 +14,13 @@ interface Calls {
     /** Size of gRPC's message prefix: one byte for the compression flag, which is off, and four for the length. */
     int PREFIX_BYTES = 5;
 
-    /** Maximum message size. A message must fit a stream's initial flow-control window, since it is never split. */
+    /**
+     * Maximum size of a gRPC request message, in bytes. A message is sent as one HTTP/2 frame, so it must fit a
+     * stream's initial flow-control window.
+     */
     int MESSAGE_BYTES_MAX = 16_000;
 
-    /** Number of gRPC calls per operation. */
+    /** Number of sequential gRPC calls that make up one benchmark operation. */
     default int steps() {
         return 1;
     }
@@ -44,7 +47,10 @@ interface Calls {
         return true;
     }
 
-    /** Returns the {@link Outcome} of a call, judged by the size of its response. */
+    /**
+     * Returns the {@link Outcome} of a call that ended with gRPC status OK. A read counts as failed if its response is
+     * too small to contain the value.
+     */
     default int outcome(Client client, int responseBytes) {
         return Outcome.OK;
     }

@@ -30,7 +30,7 @@ final class Frames {
     /** The receive window that each stream starts with, in bytes. */
     static final int STREAM_WINDOW_BYTES = 16 << 20;
 
-    /** Number of bytes that {@link #open} writes. */
+    /** Size in bytes of the connection preface and the initial frames that {@link #open} writes. */
     static final int OPEN_BYTES = 64;
 
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);

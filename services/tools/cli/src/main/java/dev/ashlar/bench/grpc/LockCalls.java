@@ -34,7 +34,10 @@ final class LockCalls implements Calls {
         "/etcdserverpb.KV/DeleteRange",
         "/etcdserverpb.Lease/LeaseRevoke"
     };
-    /** Bit that is set in every lease id, so that each id takes 9 bytes as a varint and 16 hex digits in a key. */
+    /**
+     * High bit that is set in every lease id, so that request sizes are constant: each id then takes 9 bytes as a
+     * varint and 16 hex digits in the lock's key.
+     */
     private static final long LEASE_ID_BIT = 1L << 62;
 
     private static final int CLIENT_BITS = 14;
@@ -101,7 +104,10 @@ final class LockCalls implements Calls {
         };
     }
 
-    /** Encodes etcd's {@code WithFirstCreate}: a range over the prefix, ascending by create revision, with limit 1. */
+    /**
+     * Encodes a range request for the oldest key with the prefix, which identifies the lock's owner. Equivalent to
+     * {@code WithFirstCreate} in etcd's Go client.
+     */
     private static byte[] oldest(byte[] prefix) {
         byte[] end = Arrays.copyOf(prefix, prefix.length);
         end[end.length - 1]++;

@@ -11,7 +11,10 @@ final class Protobuf {
 
     private Protobuf() {}
 
-    /** {@code RangeRequest{key}}: a linearizable read of one key, since {@code serializable} is left false. */
+    /**
+     * Encodes etcd's {@code RangeRequest} for one key. The read is linearizable, since {@code serializable} is left
+     * false.
+     */
     static byte[] range(byte[] key) {
         return ProtoWriter.field(KEY, key);
     }

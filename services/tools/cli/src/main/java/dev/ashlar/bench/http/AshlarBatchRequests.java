@@ -19,7 +19,10 @@ final class AshlarBatchRequests {
 
     private final Payload payload;
     private final byte[][] values;
-    /** For each server, the request's bytes from the end of the path up to the value of {@code Content-Length}. */
+    /**
+     * For each server, the precomputed HTTP version and headers that follow the request path. They end just before the
+     * value of {@code Content-Length}, which depends on the batch.
+     */
     private final byte[][] heads;
 
     /** Prepares the constant parts of the requests. The bearer token may be empty. */

@@ -46,7 +46,7 @@ public final class AshlarHttp implements Target {
         this.gather = gather;
     }
 
-    /** Creates a target that does not batch puts. */
+    /** Creates a benchmark target that sends each put as a separate request. */
     public AshlarHttp(String name, List<InetSocketAddress> endpoints, boolean toLeader, String token) {
         this(name, endpoints, toLeader, token, 0);
     }

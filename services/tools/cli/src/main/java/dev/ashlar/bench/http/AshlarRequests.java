@@ -8,7 +8,10 @@ import dev.ashlar.bench.load.Client;
 import dev.ashlar.bench.load.Outcome;
 import dev.ashlar.bench.load.Payload;
 
-/** {@code PUT} and {@code GET /v1/kv/{key}} with default (linearizable) consistency. */
+/**
+ * Encodes the benchmark's {@code PUT} and {@code GET} requests for {@code /v1/kv/{key}}. Reads are linearizable, which
+ * is the default.
+ */
 final class AshlarRequests implements Requests {
     private static final byte[] PUT = Heads.ascii("PUT /v1/kv/");
     private static final byte[] GET = Heads.ascii("GET /v1/kv/");

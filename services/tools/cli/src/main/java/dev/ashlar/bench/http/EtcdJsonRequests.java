@@ -11,8 +11,8 @@ import dev.ashlar.bench.load.Outcome;
 import dev.ashlar.bench.load.Payload;
 
 /**
- * {@code POST /v3/kv/put} and {@code /v3/kv/range} (linearizable by default) of etcd's JSON gateway, keys and values in
- * base64.
+ * Encodes {@code POST /v3/kv/put} and {@code /v3/kv/range} requests for etcd's JSON gateway, with keys and values in
+ * base64. Reads are linearizable, which is the default.
  */
 final class EtcdJsonRequests implements Requests {
     private static final byte[] KEY_OPEN = ascii("{\"key\":\"");

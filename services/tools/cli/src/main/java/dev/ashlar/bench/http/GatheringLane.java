@@ -12,8 +12,8 @@ import dev.ashlar.bench.load.Outcome;
 import dev.ashlar.bench.load.Target;
 
 /**
- * Batches the puts of one event loop as the Java client does. A put is sent at once while few requests to its store are
- * in flight; otherwise it joins the next request. Reads are never batched.
+ * Batches the benchmark's puts on one event loop, as Ashlar's Java client does. A put is sent at once unless the limit
+ * of requests in flight to its store is reached; then it waits for the next batch. Reads are never batched.
  */
 final class GatheringLane implements Target.Lane {
     /** Maximum number of puts in one batch request. */
@@ -97,7 +97,10 @@ final class GatheringLane implements Target.Lane {
         stores.get(member).idle.addLast(link);
     }
 
-    /** Completes the puts of one request. {@code outcomes} maps the index of each put to its outcome. */
+    /**
+     * Handles the end of a put request: sends the next batch, and reports each put's result to the event loop.
+     * {@code outcomes} maps a put's index in the finished request to its result code.
+     */
     void completed(int member, List<Client> puts, java.util.function.IntUnaryOperator outcomes) {
         stores.get(member).inFlight--;
         send(member);

@@ -14,7 +14,7 @@ final class Heads {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Returns all keys percent-encoded for a URL path. Braces are their only characters that need escaping. */
+    /** Returns the benchmark's keys, percent-encoded for a URL path. Only the braces in them need escaping. */
     static byte[][] paths(Payload payload) {
         byte[][] paths = new byte[payload.keyCount()][];
         for (int i = 0; i < paths.length; i++) {
@@ -25,16 +25,16 @@ final class Heads {
     }
 
     /**
-     * For each server, returns the request head from the end of the path through the empty line. {@code token} may be
-     * empty; {@code more} holds additional header lines.
+     * Builds, for each server, the part of an HTTP request between the path and the body: the protocol version, the
+     * headers and the empty line. The bearer token may be empty; {@code more} holds additional header lines.
      */
     static byte[][] of(List<InetSocketAddress> members, String token, String more) {
         return open(members, token, more + "\r\n");
     }
 
     /**
-     * Builds each server's request head from the end of the path through {@code more}, without the final empty line, so
-     * that the caller can append the value of the last header.
+     * Builds, for each server, the protocol version and the headers that follow an HTTP request's path. The bytes end
+     * with the text {@code more} and no empty line, so that the caller can append the value of the last header.
      */
     static byte[][] open(List<InetSocketAddress> members, String token, String more) {
         return members.stream()

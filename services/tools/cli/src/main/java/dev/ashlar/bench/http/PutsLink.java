@@ -10,7 +10,10 @@ import dev.ashlar.bench.load.Link;
 import dev.ashlar.bench.load.Loop;
 import dev.ashlar.bench.load.Outcome;
 
-/** A keep-alive connection with at most one request in flight: a single put, or the puts of several clients. */
+/**
+ * An HTTP keep-alive connection with at most one request in flight. The request is either a single put or a batch of
+ * puts from several benchmark clients.
+ */
 final class PutsLink extends Link {
     private final ItemStatuses items = new ItemStatuses(GatheringLane.PUTS_MAX);
     private final ResponseParser parser = new ResponseParser(items);

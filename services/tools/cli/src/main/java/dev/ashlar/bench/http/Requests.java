@@ -9,7 +9,7 @@ import dev.ashlar.bench.load.Client;
  * shared by all event loops.
  */
 interface Requests {
-    /** Number of HTTP requests per operation. */
+    /** Number of sequential HTTP requests that make up one benchmark operation. */
     default int steps() {
         return 1;
     }
@@ -20,6 +20,9 @@ interface Requests {
     /** Writes the client's current request. {@code member} is the index of the server, for the Host header. */
     void encode(Client client, int member, ByteBuffer out);
 
-    /** Maps a response to its {@link dev.ashlar.bench.load.Outcome}. */
+    /**
+     * Classifies an HTTP response by its status and body size, and returns a result code of
+     * {@link dev.ashlar.bench.load.Outcome}.
+     */
     int outcome(Client client, int status, long bodyBytes);
 }

@@ -18,6 +18,6 @@ final class RoundRobin implements Route {
 
     @Override
     public void failed(int member, int outcome) {
-        // Nothing to do: the next request goes to another server anyway.
+        // A failure needs no handling, since the next request goes to the next server anyway.
     }
 }

@@ -8,7 +8,9 @@ import java.util.Optional;
 
 import dev.ashlar.client.http.Connection;
 
-/** Converts between the stores' socket addresses and the forms that the Java client uses. Plain HTTP only. */
+/**
+ * Converts the stores' socket addresses to base URLs and connection settings for Ashlar's Java client. Plain HTTP only.
+ */
 public final class Servers {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 

@@ -20,7 +20,7 @@ import dev.ashlar.common.key.ShardHash;
  * <ol>
  *   <li>The shard of every key is computed before the run. Leaders are fetched from {@code GET /v1/cluster} every 2 s,
  *       and right after a failure.
- *   <li>A server whose connection failed is skipped for 500 ms. Until the map names another leader, its requests go
+ *   <li>A server whose connection failed is skipped for 500 ms. Until another leader is known, its requests go
  *       round-robin to the remaining servers, which forward them.
  * </ol>
  */

@@ -1,8 +1,8 @@
 /**
- * HTTP/1.1 for the load generator, one request in flight per connection, and the two targets that speak it: Ashlar and
+ * The load generator's HTTP/1.1 client, with one request in flight per connection. It benchmarks Ashlar's HTTP API and
  * etcd's JSON gateway.
  *
- * <p>The parser handles what servers may send (partial reads, chunked bodies, responses without a length, connections
- * that close) and copies no body. It is no general client: no redirects, no compression, no TLS.
+ * <p>The response parser handles partial reads, chunked bodies, responses without a length and closed connections, and
+ * never copies a body. Redirects, compression and TLS are not supported.
  */
 package dev.ashlar.bench.http;

@@ -1,23 +1,26 @@
 package dev.ashlar.bench.load;
 
 /**
- * One closed-loop client: it has at most one operation in flight. The object is reused for every operation; its loop's
- * thread owns it.
+ * A simulated client of the benchmark, with at most one operation in flight. The object is reused for every operation,
+ * and is confined to its event loop's thread.
  */
 public final class Client {
-    /** Index of this client among all clients of the run. */
+    /** Index of this client among all simulated clients of the benchmark run. */
     public final int id;
 
-    /** True for a read, false for a write. */
+    /** Whether the client's current operation is a read rather than a write. */
     public boolean read;
 
-    /** Index of the key in the {@link Payload}. */
+    /** The key of the current operation, as an index into the pregenerated keys of the {@link Payload}. */
     public int key;
 
-    /** Index of the value in the {@link Payload}; only for writes. */
+    /** The value to write, as an index into the pregenerated values of the {@link Payload}. Unused for reads. */
     public int value;
 
-    /** Zero-based index of the operation's current request. Only {@link Workload#LOCK} has several requests. */
+    /**
+     * Zero-based index of the current request within a benchmark operation. Only {@link Workload#LOCK} needs several
+     * requests per operation, to acquire and release the lock.
+     */
     public int step;
 
     /** The {@link System#nanoTime()} at which the current operation was submitted. */

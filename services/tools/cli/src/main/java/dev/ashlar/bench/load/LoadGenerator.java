@@ -23,7 +23,7 @@ public final class LoadGenerator {
         this.observer = observer;
     }
 
-    /** Creates a generator with a uniform key distribution and no observer. */
+    /** Creates a load generator that picks keys uniformly at random, without a callback for finished operations. */
     public LoadGenerator(Payload payload) {
         this(payload, new KeyChoice.Uniform(payload.keyCount()), Observer.NONE);
     }

@@ -29,7 +29,7 @@ public record LoadSpec(
         }
     }
 
-    /** A run with one thread, a timeout of 10 s and a fixed seed. */
+    /** Returns the parameters of a benchmark run with one thread, an operation timeout of 10 s and a fixed seed. */
     public static LoadSpec of(Workload workload, int clients, Duration warmUp, Duration counted) {
         return new LoadSpec(workload, clients, warmUp, counted, 1, Duration.ofSeconds(10), 42);
     }

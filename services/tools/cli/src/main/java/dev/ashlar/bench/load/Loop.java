@@ -82,7 +82,7 @@ public final class Loop implements Runnable {
         }
     }
 
-    /** How many clients this loop drives. */
+    /** Number of simulated clients whose requests this event loop sends. */
     public int clientCount() {
         return clients.size();
     }
@@ -154,7 +154,10 @@ public final class Loop implements Runnable {
         lane.submit(client);
     }
 
-    /** Resumes a client after a failure. The LOAD workload retries the same key; others start a new operation. */
+    /**
+     * Resumes a client that paused after a failed operation. The LOAD workload must write every key, so it retries the
+     * same key; other workloads start a new operation.
+     */
     private void resume(Client client, long now) {
         if (spec.workload() == Workload.LOAD) {
             submit(client, now);

@@ -15,7 +15,7 @@ public final class Outcome {
     public static final int WRONG_ANSWER = -3;
     /** The server's response violates the protocol. */
     public static final int PROTOCOL = -4;
-    /** Offset that is added to a gRPC status code to form an outcome. */
+    /** Offset that is added to a gRPC status code, to keep it distinct from HTTP statuses in a result code. */
     public static final int GRPC = 1000;
 
     private Outcome() {}

@@ -4,18 +4,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
 
 /**
- * The keys and values of a run, made before it starts.
+ * The keys and values of a benchmark run, generated in advance.
  *
- * <p>Keys are {@code prefix} + digits, all of one length, or in groups that share a {@code {tag}} and so a shard.
- * Values are random bytes, which no compression can shrink: a server that compresses gets no advantage from the data.
- * There are at most {@value #VALUES_MAX} different values and about 4 MiB of them, so that a block of a storage engine
- * seldom sees one twice; a write takes one of them at random.
+ * <p>Keys have a fixed length, and consist of a prefix and a number. For transactions they come in groups with a common
+ * hash tag ({@code {tag}}), which puts them in the same shard. Values are random bytes, so that a server gains nothing
+ * from compression. Each write picks one from a pool of up to {@value #VALUES_MAX} values or about 4 MiB, which is
+ * large enough that a storage engine's block seldom contains the same value twice.
  */
 public final class Payload {
     /** Maximum number of distinct values in one run. */
     public static final int VALUES_MAX = 1024;
 
-    /** Number of keys in a group that shares a shard, and so in one transaction. */
+    /** Number of keys that one benchmark transaction writes. They are generated so that they hash to the same shard. */
     public static final int GROUP = 3;
 
     private static final int VALUE_POOL_BYTES = 4 << 20;
@@ -29,7 +29,10 @@ public final class Payload {
         this.values = values;
     }
 
-    /** Keys of {@code keyBytes} bytes that start with {@code prefix}, values of {@code valueBytes} random bytes. */
+    /**
+     * Generates keys of {@code keyBytes} bytes that start with {@code prefix}, and random values of {@code valueBytes}
+     * bytes.
+     */
     public static Payload of(String prefix, int keyCount, int keyBytes, int valueBytes, long seed) {
         int digits = keyBytes - prefix.length();
         if (keyCount < 1 || digits < Integer.toString(keyCount - 1).length()) {

@@ -6,9 +6,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** CPU time and memory of processes from Linux' /proc. A process that is gone counts as zero. */
+/** Reads the CPU time and memory of processes from Linux's /proc. A process that has exited counts as zero. */
 public final class ProcessStat {
-    /** Clock ticks per second in /proc: 100 on every Linux that user space sees (USER_HZ). */
+    /**
+     * Clock ticks per second (USER_HZ), the unit of CPU times in /proc. It is 100 regardless of the kernel's timer
+     * frequency.
+     */
     private static final double TICKS_PER_SECOND = 100;
 
     private ProcessStat() {}
@@ -21,7 +24,7 @@ public final class ProcessStat {
      * @param peakRssBytes the sum of each process's peak resident memory
      */
     public record Sample(double cpuSeconds, long rssBytes, long peakRssBytes) {
-        /** Returns the CPU time used since an earlier sample, with this sample's memory. */
+        /** Returns the CPU time used between an earlier sample and this one, and the memory usage at this sample. */
         public Usage since(Sample earlier) {
             return new Usage(cpuSeconds - earlier.cpuSeconds, rssBytes, peakRssBytes);
         }

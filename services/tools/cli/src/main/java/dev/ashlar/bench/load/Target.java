@@ -2,7 +2,7 @@ package dev.ashlar.bench.load;
 
 /** A cluster to benchmark, together with the protocol used to reach it. */
 public interface Target extends AutoCloseable {
-    /** The name in reports, e.g. {@code ashlar} or {@code etcd-grpc}. */
+    /** The name of the benchmarked system in reports, such as {@code ashlar} or {@code etcd-grpc}. */
     String name();
 
     /**
@@ -12,14 +12,17 @@ public interface Target extends AutoCloseable {
      */
     void prepare(Payload payload, LoadSpec spec);
 
-    /** Number of sequential requests per operation; see {@link Client#step}. Valid after {@link #prepare}. */
+    /**
+     * Number of sequential requests that make up one benchmark operation, such as two to acquire and release a lock.
+     * Valid after {@link #prepare}.
+     */
     default int steps() {
         return 1;
     }
 
     /**
-     * Creates the sender for one event loop's operations. Called once per loop and run; the result is confined to that
-     * loop's thread.
+     * Creates the object through which an event loop sends requests to the benchmarked cluster. Called once per loop
+     * and benchmark run; only that loop's thread may use the result.
      */
     Lane lane(Loop loop);
 
@@ -27,7 +30,7 @@ public interface Target extends AutoCloseable {
     @Override
     default void close() {}
 
-    /** Sends the operations of one event loop over its connections. */
+    /** Sends the benchmark requests of one event loop, and manages that loop's connections to the servers. */
     interface Lane {
         /**
          * Sends the next request of {@code client}'s operation. I/O errors are not thrown: {@link Loop#completed} is

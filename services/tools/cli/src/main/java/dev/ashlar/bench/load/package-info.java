@@ -1,10 +1,10 @@
 /**
- * The closed-loop load generator: clients that each wait for a response before they send the next request, one or two
- * threads with a selector each, no allocation per operation.
+ * The closed-loop load generator: each simulated client waits for a response before it sends its next request. The
+ * clients run on a few selector threads, without allocation per operation.
  *
- * <p>It shares the machine with the servers it measures, so it must use little CPU: protocols are hand-written state
- * machines over {@code java.nio}, requests are copied from bytes prepared before the run, and the client's own CPU,
- * some 7 µs per operation, is part of every result. A {@link dev.ashlar.bench.load.Target} says where operations go;
- * this package knows no protocol and no server, and never starts or stops a process.
+ * <p>The generator shares the machine with the servers that it measures, so it must use little CPU: protocols are state
+ * machines directly on {@code java.nio}, and requests are copied from bytes prepared before the run. Every result
+ * reports the generator's own CPU time, about 7 µs per operation. A {@link dev.ashlar.bench.load.Target} supplies the
+ * protocol and the servers; this package never starts or stops a process.
  */
 package dev.ashlar.bench.load;

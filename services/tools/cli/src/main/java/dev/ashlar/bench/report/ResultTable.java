@@ -27,7 +27,7 @@ public final class ResultTable {
 
     private ResultTable() {}
 
-    /** A Markdown table, one row per result. */
+    /** Formats benchmark results as a Markdown table with one row per run. */
     public static String of(List<LoadResult> results) {
         List<List<String>> rows = new ArrayList<>();
         for (LoadResult r : results) {

@@ -1,2 +1,2 @@
-/** Results as Markdown tables. Pure functions. */
+/** Pure functions that format benchmark results as Markdown tables. */
 package dev.ashlar.bench.report;

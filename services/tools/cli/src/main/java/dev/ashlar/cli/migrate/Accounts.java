@@ -24,7 +24,10 @@ record Accounts(boolean isEnabled, Map<String, List<String>> users, Map<String, 
     /** Maximum size of a keyspace's {@link #encoded} users and roles. */
     static final int BYTES_MAX = 1 << 20;
 
-    /** Placeholder hash that matches no password. A user with an empty hash could never be given a password. */
+    /**
+     * Placeholder hash for a migrated user whose password is unknown; it matches no password. An empty hash is not
+     * used, since such a user could never be given a password later.
+     */
     private static final String NO_PASSWORD_YET = "!";
 
     private static final int TOKEN_KEY_BYTES = 32;

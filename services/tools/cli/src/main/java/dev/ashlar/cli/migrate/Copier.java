@@ -19,15 +19,18 @@ import dev.ashlar.cli.migrate.Target.Position;
 import dev.ashlar.cli.output.ValuePreview;
 
 /**
- * Copies the keys and the changes of an etcd, and compares both sides, with one page in memory.
+ * Copies a running etcd into a keyspace and then compares the two, with one page of keys in memory. A scan copies the
+ * keys that existed when the migration began, and a watch copies all later changes. If a key changes before the scan
+ * reaches it, its original version is copied just before that change.
  *
- * <p>No step depends on an old revision, which etcd may compact at any time. Before each page the copy catches up with
- * etcd's changes, and the page is then read at the copy's revision. A key that existed at the base revision, where the
- * copy began, is copied with its page if it is still unchanged, and otherwise just before its first change. Not
- * thread-safe.
+ * <p>etcd may compact old revisions at any time, so the scan does not read from one fixed revision. Before each page
+ * the watch catches up, and the page is read at the revision that the watch has reached. Not thread-safe.
  */
 final class Copier implements AutoCloseable {
-    /** Maximum number of revisions that a resumed watch may have to catch up with. */
+    /**
+     * Maximum number of revisions by which a migration may lag behind etcd and still resume its watch. etcd loads all
+     * missed changes into memory at once.
+     */
     static final long BACKLOG_MAX = 10_000;
 
     static final long LARGE_DATABASE_BACKLOG_MAX = 1_000;
@@ -45,7 +48,10 @@ final class Copier implements AutoCloseable {
     private boolean hasAllKeys;
 
     private Optional<Source.Watch> watch = Optional.empty();
-    /** Number of already copied changes to skip, because the watch resumed in the middle of a revision. */
+    /**
+     * Number of upcoming watch events to skip as duplicates. A reopened watch replays a partly copied etcd revision
+     * from its first event.
+     */
     private int repeated;
 
     /**
@@ -64,7 +70,10 @@ final class Copier implements AutoCloseable {
         this.lastKey = copy.lastKey();
     }
 
-    /** Whether the source still has the changes after a position, and the versions that they replaced. */
+    /**
+     * Whether a migration can resume from {@code position} in etcd's change history, which requires that etcd has not
+     * compacted the last fully copied revision.
+     */
     static boolean canContinue(Source source, Position position) throws InterruptedException {
         return !source.isCompacted(lastWhole(position));
     }
@@ -82,14 +91,14 @@ final class Copier implements AutoCloseable {
         return position.changes() == 0 ? position.revision() : position.revision() - 1;
     }
 
-    /** The source revision that the copy has reached. */
+    /** The etcd revision of the latest change that the migration has processed. */
     long revision() {
         return writer.position().revision();
     }
 
-    // ---- Changes
+    // ---- Copying etcd's changes from a watch
 
-    /** Copies all changes that the source has acknowledged so far, and stops at a revision boundary. */
+    /** Copies etcd's changes at least up to its current revision. Never stops between two changes of one revision. */
     void catchUp() throws InterruptedException {
         long goal = source.revision();
         if (goal < revision()) {
@@ -160,8 +169,8 @@ final class Copier implements AutoCloseable {
     }
 
     /**
-     * Copies the old versions of keys that these changes overwrite or delete before the key scan has reached them. An
-     * old version is the one that existed when the copy began.
+     * For keys that these watch events overwrite or delete before the scan of etcd's keys has reached them, copies the
+     * version that existed when the migration began. The scan would no longer find that version.
      */
     private void addReplaced(List<Source.Change> changes) throws InterruptedException {
         if (changedBytes > CHANGED_BYTES_MAX) {
@@ -187,9 +196,12 @@ final class Copier implements AutoCloseable {
         }
     }
 
-    // ---- Keys
+    // ---- Scanning and comparing etcd's keys
 
-    /** Catches up with the source's changes, and then reads the next page of keys at the copy's revision. */
+    /**
+     * Copies etcd's latest changes, and then reads etcd's next page of keys at the revision just reached, so that the
+     * page is consistent with the changes copied so far.
+     */
     private Source.Page pageAfter(byte[] last) throws InterruptedException {
         while (true) {
             catchUp();
@@ -200,7 +212,10 @@ final class Copier implements AutoCloseable {
         }
     }
 
-    /** Copies the keys that the target lacks. */
+    /**
+     * Scans etcd's remaining keys in order, and copies those that are unchanged since the migration began. Changed keys
+     * are copied from the watch on etcd instead.
+     */
     void copyKeys(Progress progress) throws InterruptedException {
         while (!hasAllKeys) {
             Source.Page page = pageAfter(lastKey);
@@ -217,7 +232,7 @@ final class Copier implements AutoCloseable {
         progress.done();
     }
 
-    /** Compares every key of both sides, and fails at the first difference. */
+    /** Compares all keys of etcd with those of the target keyspace, and fails at the first difference. */
     void compare(Progress progress) throws InterruptedException {
         byte[] last = {};
         for (boolean isLast = false; !isLast; ) {
@@ -270,7 +285,10 @@ final class Copier implements AutoCloseable {
                         + ". Discard the copy with --abort, and migrate again.");
     }
 
-    /** Writes the leases, given as TTL in seconds by lease ID. Their TTLs start at the cutover. */
+    /**
+     * Writes etcd's leases, given as TTL in seconds by lease ID, to the target keyspace. The TTLs start to run when the
+     * keyspace is opened to clients.
+     */
     void copyLeases(Map<Long, Long> leases) throws InterruptedException {
         for (Map.Entry<Long, Long> lease : leases.entrySet()) {
             writer.addLease(lease.getKey(), lease.getValue());
@@ -278,7 +296,7 @@ final class Copier implements AutoCloseable {
         writer.flush();
     }
 
-    /** Closes the watch on the source. The next {@link #catchUp} opens a new one. */
+    /** Closes the watch on the source etcd. The next {@link #catchUp} opens a new one if there are changes to copy. */
     @Override
     public void close() {
         watch.ifPresent(Source.Watch::close);

@@ -38,8 +38,8 @@ final class EtcdSource implements Source {
     private static final long RETRY_MS = 250;
 
     /**
-     * Target size of a page of keys. Several of etcd's range responses are merged into one page, since each page also
-     * costs requests to the stores.
+     * Target size in bytes of a page of keys read from etcd. Several range responses are merged into one page, because
+     * copying or comparing each page takes additional requests to Ashlar.
      */
     private static final int PAGE_BYTES = 2 << 20;
 
@@ -49,7 +49,10 @@ final class EtcdSource implements Source {
     private final Grpc grpc;
     private String token = "";
     private boolean needsLogin;
-    /** Whether etcd has ever responded. Until then a failure probably means a wrong option, and is not retried. */
+    /**
+     * Whether any call to etcd has succeeded. Until then, a failure probably means a wrong address or TLS option, and
+     * is not retried.
+     */
     private boolean wasReached;
 
     private OptionalLong clusterId = OptionalLong.empty();
@@ -92,7 +95,10 @@ final class EtcdSource implements Source {
         return retried(() -> call("Maintenance/Status").number(9));
     }
 
-    /** Fetches a response header with the cheapest request, a count of one key, and verifies its cluster ID. */
+    /**
+     * Fetches etcd's response header (cluster ID and revision) with the cheapest request, a count of one key. Fails if
+     * the cluster ID differs from the one seen before.
+     */
     private ProtoReader header(long revision) throws IOException {
         ProtoReader header = call("KV/Range", field(1, ZERO), number(4, revision), flag(9, true))
                 .message(1);
@@ -267,7 +273,8 @@ final class EtcdSource implements Source {
                 throw failed;
             }
         }
-        // etcd 3.4 lacks AuthStatus, so infer the status from the error for an empty login.
+        // etcd 3.4 lacks the AuthStatus call. Log in with empty credentials instead: the error tells whether
+        // authentication is enabled.
         try {
             return login("", "").isPresent();
         } catch (StatusException refused) {
@@ -291,7 +298,7 @@ final class EtcdSource implements Source {
         }
     }
 
-    // ---- Calls and their failures
+    // ---- gRPC calls, retries and error messages
 
     private interface Calls<T> {
         T run() throws IOException, InterruptedException;

@@ -5,19 +5,23 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Distinguishes lease expiries in etcd from the writes of clients. An expiry is the deletion of a key whose lease has
- * ended. The copy may safely miss it: the lease expires in the keyspace too, since nobody renews it.
+ * Distinguishes lease expiries in the source etcd from client writes. An expiry is the deletion of a key whose lease
+ * has ended. A migration may safely miss such a deletion: nobody renews the copied lease, so it expires in the target
+ * keyspace too.
  */
 final class Expiries {
     private Expiries() {}
 
-    /** Whether all changes after revision {@code from} up to {@code to} are known to be expiries. */
+    /**
+     * Whether all of etcd's changes after revision {@code from}, up to {@code to}, are known to be deletions of keys
+     * whose leases have ended.
+     */
     static boolean explain(Source source, long from, long to) throws InterruptedException {
         if (from == to) {
             return true;
         }
-        // Each lease expiry removes a key, so comparing key counts detects most client writes. That avoids opening a
-        // watch, for which etcd would load all those writes into memory.
+        // If only leases have expired, the key count fell by at least one per revision. This check detects most client
+        // writes without opening a watch, for which etcd would load all those writes into memory.
         if (to < from || source.keyCount(from).orElse(0L) - source.keyCount(to).orElse(Long.MAX_VALUE) < to - from) {
             return false;
         }

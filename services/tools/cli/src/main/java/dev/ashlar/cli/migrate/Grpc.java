@@ -138,7 +138,7 @@ final class Grpc implements AutoCloseable {
                 .url(server + "/" + method)
                 .header("te", "trailers")
                 .header("accept-encoding", "identity")
-                // A member that has lost its leader then fails the call, instead of staying silent.
+                // With this header, an etcd member without a leader fails the call instead of hanging.
                 .header("hasleader", "true")
                 .post(RequestBody.create(body, TYPE));
         return (token.isEmpty() ? request : request.header("token", token)).build();
@@ -175,8 +175,8 @@ final class Grpc implements AutoCloseable {
         }
 
         /**
-         * Reads the next chunk of fields, so that a message of any size needs little memory. Empty when the call has
-         * ended.
+         * Reads the next few protobuf fields of a streamed response, so that a large message is never held in memory
+         * whole. Empty when the call has ended.
          */
         Optional<Piece> nextPiece() throws IOException {
             if (unread == 0 && !beginMessage()) {

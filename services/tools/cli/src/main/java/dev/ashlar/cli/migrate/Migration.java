@@ -24,13 +24,13 @@ import dev.ashlar.common.password.Passwords;
  * Migrates a running etcd into a keyspace.
  *
  * <ol>
- *   <li>Close the empty keyspace to clients, or resume its unfinished copy.
- *   <li>Copy the keys and compare both sides, while the writers keep running.
- *   <li>Follow the changes until the operator has stopped the writers.
+ *   <li>Close the empty keyspace to clients, or resume an interrupted migration into it.
+ *   <li>Copy the keys and compare them with etcd's, while applications keep writing to etcd.
+ *   <li>Keep copying etcd's changes until the operator has stopped those applications.
  *   <li>Copy the last changes, the leases and the users. Open the keyspace if no client has written meanwhile.
  * </ol>
  *
- * <p>Only the last step pauses the writers, and its duration does not depend on the number of keys.
+ * <p>Only the last step needs a pause in writes, and its duration does not depend on the number of keys.
  */
 public final class Migration implements AutoCloseable {
     /**
@@ -51,7 +51,8 @@ public final class Migration implements AutoCloseable {
     /**
      * The result of a finished migration.
      *
-     * @param pause time from the operator's confirmation until the keyspace opened; empty if an earlier run opened it
+     * @param pause time from the operator's confirmation that writes to etcd have stopped until the keyspace opened to
+     *     clients; empty if an earlier run of the command opened it
      */
     public record Result(long revision, Optional<Duration> pause, boolean hasEndedLeases, Readiness readiness) {}
 
@@ -61,16 +62,18 @@ public final class Migration implements AutoCloseable {
     private final PrintStream err;
     private final Duration quiet;
     /**
-     * Hashes of the known passwords, by user. Hashing is slow by design, so it is done before the writers are paused.
+     * Hashes of the passwords that the operator supplied for etcd's users, by user name. Hashing is slow by design, so
+     * it is done in advance and does not lengthen the cutover's downtime.
      */
     private final Map<String, String> hashes = new HashMap<>();
     /**
-     * TTL in seconds by lease ID. Each TTL costs a request to etcd, so the cutover fetches only those of new leases.
+     * Cache of the TTLs of etcd's leases, in seconds by lease ID. Reading a TTL takes one request, so the cache
+     * shortens the cutover, which has to read only the TTLs of new leases.
      */
     private Map<Long, Long> leases = Map.of();
 
     private boolean mayBeOpen;
-    /** The revision at which the latest attempt to cut over began. */
+    /** etcd's revision at the start of the latest cutover attempt. A client write after it fails the attempt. */
     private long quietSince;
 
     Migration(Source source, Target target, Map<String, String> passwords, Terminal terminal, Duration quiet) {
@@ -88,7 +91,10 @@ public final class Migration implements AutoCloseable {
         return new Migration(new EtcdSource(from), new KeyspaceTarget(stores, keyspace), passwords, terminal, QUIET);
     }
 
-    /** Discards a keyspace's unfinished copy, and reopens the keyspace. Returns whether there was such a copy. */
+    /**
+     * Deletes the data of an unfinished migration from a keyspace, and reopens the keyspace to clients. Returns whether
+     * there was such a migration.
+     */
     public static boolean abort(ApiClient stores, String keyspace) throws InterruptedException {
         Target target = new KeyspaceTarget(stores, keyspace);
         Status status = target.status(0);
@@ -107,7 +113,10 @@ public final class Migration implements AutoCloseable {
         }
     }
 
-    /** Runs the checks of a migration, and reads all keys of the source. Changes nothing. */
+    /**
+     * Checks the preconditions of a migration, and reads all of etcd's keys to count them and check their sizes.
+     * Changes nothing.
+     */
     public Plan dryRun() throws InterruptedException {
         Status status = checkedTarget(source.clusterId());
         if (status.state() == State.CUT_OVER) {
@@ -143,8 +152,8 @@ public final class Migration implements AutoCloseable {
     }
 
     /**
-     * Runs the migration. If {@code asks} is set, waits for the operator to confirm that the writers have stopped;
-     * otherwise assumes that they have.
+     * Runs the migration. If {@code asks} is set, the cutover waits for the operator to confirm that all clients have
+     * stopped writing to etcd; otherwise they are assumed to have stopped.
      */
     public Result run(boolean asks) throws InterruptedException {
         long id = source.clusterId();
@@ -181,7 +190,7 @@ public final class Migration implements AutoCloseable {
         return new Result(revision, Optional.of(pause), hasEndedLeases, checkReadiness(0));
     }
 
-    // ---- Checks
+    // ---- Checks of the source etcd and the target keyspace
 
     /**
      * Warns of anything that would keep etcd's clients from using the keyspace. {@code sourceBytes} is the size of the
@@ -294,7 +303,7 @@ public final class Migration implements AutoCloseable {
         return "`etcdctl watch --prefix '' --rev " + (revision + 1) + "` lists the changes.";
     }
 
-    // ---- The copy
+    // ---- Starting or resuming the copy of etcd's data
 
     private Target.Progress beginOrContinue(long id, Status status) throws InterruptedException {
         if (status.state() == State.COPYING && continues(status.progress().position())) {
@@ -315,8 +324,8 @@ public final class Migration implements AutoCloseable {
     /** Decides whether an interrupted copy is resumed or restarted, and prints the decision. */
     private boolean continues(Target.Position position) throws InterruptedException {
         long backlog = source.revision() - position.revision();
-        // A negative backlog means that etcd's revision is lower than the copy's. Copier reports that as an error
-        // later.
+        // Skip these checks if etcd's revision is lower than the one already copied, as after a restore of etcd. Copier
+        // reports that as an error later.
         if (backlog >= 0) {
             if (!Copier.canContinue(source, position)) {
                 err.println("etcd has compacted the changes after revision " + position.revision() + "; starting over");
@@ -344,11 +353,11 @@ public final class Migration implements AutoCloseable {
         leases = now;
     }
 
-    // ---- The cutover
+    // ---- The cutover from etcd to the keyspace
 
     /**
-     * Cuts over once the operator confirms. If etcd is still being written, an interactive user may try again, while a
-     * script fails.
+     * Performs the cutover once the operator confirms that writes to etcd have stopped. If a client still writes,
+     * prompts again on an interactive terminal, and fails otherwise.
      */
     private Duration cutOverWhenTold(long id, Copier copier) throws InterruptedException {
         Operator operator = new Operator(terminal);
@@ -395,7 +404,8 @@ public final class Migration implements AutoCloseable {
         copier.catchUp();
         quietSince = copier.revision();
         Thread.sleep(quiet);
-        // Leases and users change without a revision, so they are read as late as possible.
+        // Changes to leases and users do not advance etcd's revision and would go unnoticed, so read them as late as
+        // possible.
         readLeases();
         byte[] auth = checkedAccounts().encoded(hashes);
         // Copy etcd's latest changes again. Otherwise a key whose lease expired just before the leases were read would

@@ -6,8 +6,8 @@ import java.net.Socket;
 import javax.net.SocketFactory;
 
 /**
- * Sockets with {@code TCP_NODELAY}, for which OkHttp has no option. Without it, a request that follows the reply to a gRPC ping
- * waits for a delayed acknowledgement.
+ * Creates sockets with {@code TCP_NODELAY}, for which OkHttp has no option. Otherwise Nagle's algorithm holds back a
+ * request that follows the reply to an HTTP/2 ping until the server's delayed ACK arrives.
  */
 final class NoDelaySockets extends SocketFactory {
     @Override

@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 import dev.ashlar.cli.Terminal;
 
 /**
- * Reads the confirmation that etcd's writers have stopped from standard input, where a person or a script enters it.
+ * Waits for a person or a script to confirm on standard input that all clients have stopped writing to the etcd that is
+ * being migrated.
  */
 final class Operator {
     /** The word that confirms the cutover. A bare Enter, pressed by accident during a long copy, is not enough. */

@@ -14,7 +14,10 @@ import java.util.Arrays;
  * </ul>
  */
 final class PageBounds {
-    /** Maximum number of keys per request: up to 192 MiB at etcd's default limit for a value. */
+    /**
+     * Maximum number of keys per range request to etcd. At etcd's default limit of 1.5 MiB per value, this bounds a
+     * response to 192 MiB.
+     */
     static final int KEYS_MAX = 128;
 
     private static final long BYTES_GOAL = 4 << 20;
@@ -40,7 +43,10 @@ final class PageBounds {
         return new byte[] {0};
     }
 
-    /** Adapts the bounds after a full page of {@code bytes} bytes, for which etcd counted {@code counted} keys. */
+    /**
+     * Tunes the next range request after a response that reached its key limit. Scales the limit towards responses of 4
+     * MiB, and narrows the key range if it held too many keys, since etcd counts all of them for each request.
+     */
     void wasFull(long bytes, long counted) {
         keys = Math.clamp(BYTES_GOAL * keys / Math.max(1, bytes), 1, Math.min(2 * keys, KEYS_MAX));
         if (counted > COUNTED_GOAL) {

@@ -11,14 +11,16 @@ import dev.ashlar.cli.migrate.Target.Position;
 import dev.ashlar.cli.output.Size;
 
 /**
- * Batches keys, changes and leases into requests to the target, and tracks the position of the copy. Not thread-safe.
+ * Batches etcd's keys, watch events and leases into write requests to the migration's target keyspace, and tracks how
+ * far etcd's change history has been copied. Not thread-safe.
  */
 final class PartWriter {
     /** Maximum size of a key plus its value, which is the size limit of a request to etcd's API. */
     private static final int KEY_BYTES_MAX = 3 << 19;
 
     /**
-     * Maximum size of a request with several rows. Each request is one log entry, for which all shards of a store wait.
+     * Maximum size in bytes of a batch of migrated data; a larger key-value pair is sent alone. Each batch is one entry
+     * in the log that all shards of a store share, so a large batch delays them all.
      */
     private static final int PART_BYTES = 768 << 10;
 
@@ -48,8 +50,8 @@ final class PartWriter {
     }
 
     /**
-     * Buffers the next key of the scan over etcd's keys, in key order. Call {@link #flush} between adding such keys and
-     * adding watch events.
+     * Buffers the next key from the ordered scan of etcd's keys. Scanned keys and watch events must not share a batch,
+     * so call {@link #flush} when switching between them.
      */
     void addNext(KeyValue key) throws InterruptedException {
         addReplaced(key);
@@ -57,8 +59,8 @@ final class PartWriter {
     }
 
     /**
-     * Buffers the old version of a key that the key scan has not reached yet, because a change of that key is about to
-     * be copied.
+     * Buffers the original version of a key that was overwritten or deleted in etcd before the migration's scan reached
+     * it. Call this before adding the watch event for that change.
      */
     void addReplaced(KeyValue key) throws InterruptedException {
         makeRoom(checked(key));
@@ -141,7 +143,7 @@ final class PartWriter {
         }
     }
 
-    /** Returns the error for a copy that another process has changed. */
+    /** Returns the error to throw when another process has changed the target keyspace during this migration. */
     static CliException concurrentChange(Target target) {
         return new CliException(
                 ExitCode.REFUSED,

@@ -8,11 +8,11 @@ import dev.ashlar.cli.output.Size;
 import dev.ashlar.common.protobuf.KeyspaceSetup;
 
 /**
- * Whether etcd's clients will be able to use a keyspace.
+ * The result of checking whether etcd's clients will be able to use a keyspace after the migration.
  *
- * @param endpoint empty if etcd's API is off, or if the store does not report it
- * @param canConnect whether clients have a port, an address and a credential
- * @param warnings the problems found, each with its fix
+ * @param endpoint the keyspace's URL for etcd clients; empty if etcd's API is off, or if the store does not report it
+ * @param canConnect whether etcd's API is on, the keyspace's host name is known, and any required token exists
+ * @param warnings messages for the operator, each with a configuration problem and its fix
  */
 public record Readiness(Optional<String> endpoint, boolean canConnect, boolean needsToken, List<String> warnings) {
     static final Readiness UNKNOWN = new Readiness(
@@ -24,7 +24,10 @@ public record Readiness(Optional<String> endpoint, boolean canConnect, boolean n
 
     private static final long SUGGESTED_QUOTA_MIB_MIN = 256;
 
-    /** Checks a keyspace's setup. {@code bytes} is the total size of the data, part of which may be copied already. */
+    /**
+     * Checks the target keyspace's client access, quota, disk space and automatic compaction. {@code bytes} is the
+     * total size of the data to migrate, part of which may be copied already.
+     */
     static Readiness of(String keyspace, KeyspaceSetup setup, Target.Status status, long bytes) {
         List<String> warnings = connection(keyspace, setup);
         boolean canConnect = warnings.isEmpty();
@@ -41,7 +44,7 @@ public record Readiness(Optional<String> endpoint, boolean canConnect, boolean n
             warnings.add("the data (" + Size.of(bytes) + ") takes more than half of the quota ("
                     + Size.of(status.quotaBytes()) + "), which must also hold the history. " + setQuota);
         }
-        // RocksDB needs room for a second copy while it compacts.
+        // RocksDB needs disk space for a second copy of the data while it compacts.
         long neededBytes = 2 * bytes - Math.min(bytes, status.bytes());
         if (setup.spareBytes() < neededBytes) {
             warnings.add("a store has " + Size.of(setup.spareBytes()) + " of disk space to spare and needs "

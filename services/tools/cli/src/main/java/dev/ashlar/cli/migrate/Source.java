@@ -8,19 +8,19 @@ import java.util.stream.Gatherers;
 
 /** The etcd that is migrated. A call that fails permanently throws a {@code CliException}. Not thread-safe. */
 interface Source extends AutoCloseable {
-    /** Maximum number of changes in one call of {@link #replacedBy}. */
+    /** Maximum number of changed keys whose previous versions one call of {@link #replacedBy} reads from etcd. */
     int BATCH_MAX = 32;
 
     /** A sorted page of keys, and whether it is the last page. Only the last page can be empty. */
     record Page(List<KeyValue> keys, boolean isLast) {}
 
-    /** A put or a deletion. */
+    /** A watch event from etcd: the put or the deletion of one key. */
     record Change(boolean isDeletion, KeyValue key) {}
 
     /** Consecutive changes from a watch. {@code endsRevision} is false if more changes of the last revision follow. */
     record Changes(List<Change> changes, boolean endsRevision) {}
 
-    /** A watch of all keys. */
+    /** An etcd watch that streams the changes of all keys. */
     interface Watch extends AutoCloseable {
         /** Waits for the next changes. After a failure, the caller must open a new watch. */
         Changes next() throws IOException;
@@ -31,7 +31,7 @@ interface Source extends AutoCloseable {
 
     long clusterId() throws InterruptedException;
 
-    /** The newest revision, by a linearizable read. */
+    /** Fetches etcd's current revision with a linearizable read. */
     long revision() throws InterruptedException;
 
     boolean isCompacted(long revision) throws InterruptedException;
@@ -52,8 +52,9 @@ interface Source extends AutoCloseable {
     Watch watch(long fromRevision);
 
     /**
-     * Reads the previous versions of the keys in one of the {@link #batches} of changes; empty if they are compacted. A
-     * watch with {@code prev_kv} is not used, since etcd would load all values of a deleted range at once.
+     * Reads the key versions that these watch events (at most {@link #BATCH_MAX}) overwrote or deleted; empty if etcd
+     * has compacted them. The watch option {@code prev_kv} is not used for this, since etcd would load all values of a
+     * deleted range at once.
      */
     Optional<List<KeyValue>> replacedBy(List<Change> batch) throws InterruptedException;
 

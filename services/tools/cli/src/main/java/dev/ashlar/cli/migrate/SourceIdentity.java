@@ -17,16 +17,17 @@ import dev.ashlar.cli.ExitCode;
  * ID from its peer URLs and its cluster token, so all etcds with default settings share one.
  */
 final class SourceIdentity {
-    /** The fields of a copied key that the stores can report for the comparison. */
+    /** Which fields of a migrated key can be read back from Ashlar and compared with the original in etcd. */
     private enum Evidence {
         ALL_FIELDS,
         /**
-         * Only the fields that the HTTP API lists. Stores of release 0.2.0 have no other way to read an open keyspace.
+         * Compare only each key's value and revision, as listed by the HTTP API. Stores of release 0.2.0 offer this
+         * tool no other way to read a keyspace after its migration has finished.
          */
         VALUE_AND_REVISION,
         /**
-         * Only the value. Used for the keyspace {@code default}, whose revisions in the HTTP API may differ from
-         * etcd's.
+         * Compare only each key's value with etcd's. Used when the keyspace {@code default} is read through the HTTP
+         * API, whose revisions for that keyspace may differ from etcd's.
          */
         VALUE
     }
@@ -51,8 +52,8 @@ final class SourceIdentity {
     }
 
     /**
-     * Fails if an unfinished copy came from a different etcd, before any change is added to it. Comparing one page
-     * suffices, since all keys are compared later.
+     * Checks, before an interrupted migration resumes, that its keys came from this etcd, and fails otherwise.
+     * Comparing the first page of keys suffices, since all keys are compared before the cutover.
      */
     static void checkUnfinished(Source source, Target target, long revision) throws InterruptedException {
         Optional<Source.Page> first = source.keysAfter(new byte[0], revision);
@@ -65,8 +66,8 @@ final class SourceIdentity {
     /**
      * Verifies that a keyspace was migrated from this etcd at the given revision, and fails if their keys disagree.
      *
-     * @return false if the check is inconclusive: clients have deleted the keys, etcd has compacted them, or older
-     *     stores report too few fields
+     * @return false if the check is inconclusive: clients have deleted the migrated keys, etcd has compacted that
+     *     revision, or the stores run release 0.2.0, which cannot list all keys with their etcd revisions
      */
     static boolean confirmOpened(Source source, Target target, long revision) throws InterruptedException {
         Evidence evidence = evidence(target, revision);
@@ -78,7 +79,8 @@ final class SourceIdentity {
         if (evidence != Evidence.ALL_FIELDS && target.listedAfter(new byte[0]).isEmpty()) {
             return false;
         }
-        // Without revisions, a client's later write cannot be told from a value that came from a different etcd.
+        // If only values can be compared and the keyspace has changed since the migration, a mismatch proves nothing:
+        // it could come from a client's write as well as from a different etcd.
         if (evidence == Evidence.VALUE && !isUnchanged(target, revision)) {
             return false;
         }
@@ -103,7 +105,8 @@ final class SourceIdentity {
     }
 
     private static Evidence evidence(Target target, long revision) throws InterruptedException {
-        // Stores of release 0.2.0 report no position for an open keyspace.
+        // After a migration has finished, stores of release 0.2.0 no longer report the copied etcd revision in this
+        // read. Their keys must be listed through the HTTP API instead.
         if (target.keysAfter(new byte[0]).position().revision() == revision) {
             return Evidence.ALL_FIELDS;
         }

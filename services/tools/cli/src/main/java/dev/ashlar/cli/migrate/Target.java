@@ -7,11 +7,14 @@ import java.util.Optional;
 import dev.ashlar.common.protobuf.KeyspaceSetup;
 
 /**
- * The keyspace that receives the copy. The types are those of {@code CopyStep} and {@code CopyStatus} in state.proto. A call that
- * fails throws an {@code AshlarException}.
+ * The Ashlar keyspace into which an etcd's data is migrated. The nested types mirror the messages {@code CopyStep} and
+ * {@code CopyStatus} in state.proto. A call that fails throws an {@code AshlarException}.
  */
 interface Target {
-    /** The states of {@code CopyStatus}, in protobuf order, plus {@code MISSING} for a keyspace that does not exist. */
+    /**
+     * The migration state of a keyspace. The constants mirror the states of the protobuf message {@code CopyStatus}, in
+     * the same order; the additional {@code MISSING} means that the keyspace does not exist.
+     */
     enum State {
         IN_USE,
         EMPTY,
@@ -22,31 +25,35 @@ interface Target {
     }
 
     /**
-     * A position in etcd's change history: the copy includes the first {@code changes} changes of {@code revision}, or
-     * the whole revision if {@code changes} is 0.
+     * How far a migration has copied etcd's change history. One revision can change several keys: {@code changes} is
+     * the number of changes of {@code revision} copied so far, or 0 if that revision is complete.
      */
     record Position(long revision, int changes) {}
 
     /**
-     * The progress of a copy.
+     * The progress of a migration from etcd, from which an interrupted run can resume.
      *
      * @param source the cluster ID of the etcd
-     * @param base the revision at which the copy began
-     * @param lastKey the copy has all keys up to this one
+     * @param base etcd's revision when the migration began
+     * @param lastKey the last key copied by the scan that reads etcd's keys in order
      */
     record Progress(long source, long base, Position position, byte[] lastKey) {}
 
     /** The state, size and quota of the target keyspace. {@code quotaBytes} is 0 if there is no quota. */
     record Status(State state, Progress progress, long keyspaceRevision, long bytes, long quotaBytes) {}
 
-    /** A page of copied keys, and the copy's position in etcd's change history when the page was read. */
+    /**
+     * A page of keys read back from the target keyspace, and how far etcd's change history had been copied at the time
+     * of the read.
+     */
     record Page(Position position, List<KeyValue> keys) {}
 
     /**
-     * The keys, changes and leases that one request writes.
+     * A batch of etcd's keys, watch events and leases that one request writes to the target keyspace.
      *
-     * @param keys the keys as they were at the revision at which the copy began
-     * @param advances whether the key scan advances, so that the copy then has all keys up to the last of {@code keys}
+     * @param keys the keys as they were when the migration began
+     * @param advances whether {@code keys} come from the ordered scan of etcd, so that an interrupted scan can resume
+     *     after the last of them
      * @param leases TTL in seconds by lease ID
      */
     record Part(
@@ -60,37 +67,54 @@ interface Target {
 
     Status status(long source) throws InterruptedException;
 
-    /** Fetches how clients can reach the keyspace. Empty if the store runs release 0.2.0, which cannot report it. */
+    /**
+     * Fetches the keyspace's client endpoint, token requirements, spare disk space and compaction setting. Empty if the
+     * store runs release 0.2.0, which cannot report them.
+     */
     Optional<KeyspaceSetup> setup() throws InterruptedException;
 
-    /** Creates the keyspace without limits. */
+    /** Creates the migration's target keyspace, without a quota or other limits. */
     void create() throws InterruptedException;
 
-    /** Begins a copy at revision {@code base}, which closes the empty keyspace to clients. */
+    /**
+     * Begins a migration into the empty keyspace at etcd's revision {@code base}. The keyspace then refuses clients
+     * until the migration is finished or discarded.
+     */
     Status begin(long source, long base) throws InterruptedException;
 
-    /** Writes a batch of keys, changes and leases, provided that the copy is at position {@code at}. */
+    /**
+     * Writes a batch of etcd's keys, watch events and leases to the keyspace. Takes effect only if etcd's change
+     * history has been copied exactly up to {@code at}.
+     */
     Status write(long source, Position at, Part part) throws InterruptedException;
 
-    /** Deletes the leases copied so far, provided that the copy is at position {@code at}. */
+    /**
+     * Deletes the leases that were copied from etcd into the keyspace. Takes effect only if etcd's change history has
+     * been copied exactly up to {@code at}.
+     */
     void clearLeases(long source, Position at) throws InterruptedException;
 
-    /** Reads the next page of copied keys, about 1 MiB. The page is empty at the end. */
+    /** Reads about 1 MiB of the target keyspace's keys after {@code last}. The page is empty if no keys remain. */
     Page keysAfter(byte[] last) throws InterruptedException;
 
     /**
-     * Lists the next keys of an open keyspace through the HTTP API; the list is empty at the end. That API omits binary
-     * and long keys, and reports only the value and one revision. Returns no list if etcd's authentication blocks it.
+     * Lists a migrated keyspace's keys after {@code last} through the HTTP API; the list is empty if no keys remain.
+     * That API omits binary and long keys, and reports only each key's value and the revision of its last change.
+     * Returns an empty Optional if access is denied, as when the keyspace has etcd's authentication enabled.
      */
     Optional<List<KeyValue>> listedAfter(byte[] last) throws InterruptedException;
 
     /**
-     * Opens the keyspace to clients, provided that the copy is at position {@code at} and has this number of leases.
+     * Finishes the migration by opening the keyspace to clients. Takes effect only if etcd's change history has been
+     * copied exactly up to {@code at}, and the keyspace holds the expected number of leases.
      *
      * @param auth the users and roles; see {@link Accounts#encoded}
      */
     Status cutOver(long source, Position at, int leases, byte[] auth) throws InterruptedException;
 
-    /** Deletes the next batch of rows of an unfinished copy. Call it until the state is no longer DISCARDING. */
+    /**
+     * Deletes one batch of the data that an unfinished migration left in the keyspace. Repeat the call until the
+     * returned state is no longer DISCARDING.
+     */
     Status discard(Progress copy) throws InterruptedException;
 }
