@@ -8,7 +8,7 @@ public interface Command {
     /** The command's arguments, options and help text. */
     Syntax syntax();
 
-    /** Additional text for the command's help, such as options that another parser handles. */
+    /** Text that is appended to the command's help, such as the load generator's options for {@code bench}. */
     default String moreHelp() {
         return "";
     }

@@ -5,7 +5,10 @@ import java.util.regex.Pattern;
 
 /** Parses durations on the command line: {@code 500ms}, {@code 30s}, {@code 5m}, {@code 12h}, {@code 7d}. */
 public final class Durations {
-    /** At most 11 digits, so that even a number of days fits in a long as milliseconds. */
+    /**
+     * Matches a number and a time unit. The number has at most 11 digits, so that even that many days fit in a long as
+     * milliseconds.
+     */
     private static final Pattern DURATION = Pattern.compile("(\\d{1,11})(ms|s|m|h|d)");
 
     private Durations() {}

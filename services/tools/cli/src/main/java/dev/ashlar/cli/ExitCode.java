@@ -6,11 +6,11 @@ import dev.ashlar.common.error.ErrorCode;
 public enum ExitCode {
     /** The command succeeded. */
     OK(0),
-    /** A negative result: no such key, or a check that is false. */
+    /** The command ran, but its result is negative: the key does not exist, or a checked condition is false. */
     NO(1),
     /** The command line is wrong; nothing was sent. */
     USAGE(2),
-    /** The cluster (or this machine) refused; the message says why. */
+    /** The cluster rejected the request, or a local operation such as a file read failed. The message says why. */
     REFUSED(3),
     /** No server responded, or there is no leader. The outcome of a write may be unknown; the message says if it is. */
     UNREACHABLE(4),

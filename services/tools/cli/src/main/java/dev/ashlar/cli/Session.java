@@ -42,12 +42,12 @@ public final class Session {
     private final long timeoutMs;
     private final Optional<String> keyspace;
     /**
-     * The saved connection settings in use. Loaded lazily, so that {@code ashlar context} still runs when the selected
-     * context is invalid.
+     * The selected context: a cluster's connection settings from the user's configuration file. Loaded lazily, so that
+     * {@code ashlar context} can still run to replace an invalid selection.
      */
     private Context context;
 
-    /** Reads the global options. For {@code usesKeyspace}, see {@link Command#usesKeyspace}. */
+    /** Reads the global options. {@code --keyspace} is a usage error unless the command {@code usesKeyspace}. */
     Session(Terminal terminal, Given given, boolean usesKeyspace) {
         if (given.has("--keyspace") && !usesKeyspace) {
             throw new CliException(
@@ -140,7 +140,7 @@ public final class Session {
         return Endpoints.parse(setting("--endpoint", context().endpoint(), "ASHLAR_ENDPOINT", DEFAULT_ENDPOINT));
     }
 
-    /** The bearer token, or empty. */
+    /** Returns the bearer token for API requests, or an empty string if none is configured. */
     public String secret() {
         String file = tokenFile();
         if (file.isEmpty()) {
@@ -154,7 +154,10 @@ public final class Session {
         }
     }
 
-    /** Returns the path of the token file; empty if there is none, or if a directly given token takes precedence. */
+    /**
+     * Returns the path of the file with the bearer token. Empty if no file is configured, or if {@code --token} or
+     * {@code ASHLAR_TOKEN} overrides it.
+     */
     private String tokenFile() {
         if (given.has("--token")) {
             return "";
@@ -174,7 +177,7 @@ public final class Session {
                 .build();
     }
 
-    /** Creates a Java client with its own timeout, which keeps retrying while no store is reachable. */
+    /** Creates a Java client that retries each call for up to {@code timeoutMs}, even if no store is reachable. */
     public AshlarClient client(long timeoutMs) {
         return AshlarClient.builder()
                 .connection(connection(endpoints(), timeoutMs))
@@ -197,12 +200,12 @@ public final class Session {
         return busyStores(timeoutMs);
     }
 
-    /** Like {@link #busyStores()}, with a different timeout for each call. */
+    /** Creates a client for many concurrent calls, with {@code callTimeoutMs} in place of {@code --timeout}. */
     public ApiClient busyStores(long callTimeoutMs) {
         return ApiClient.impatient(connection(endpoints(), callTimeoutMs));
     }
 
-    /** The value of {@code --timeout} in milliseconds, for a command with a default of its own. */
+    /** Returns {@code --timeout} in milliseconds, or {@code defaultMs} if the user did not give that option. */
     public long timeoutMs(long defaultMs) {
         return given.has("--timeout") ? timeoutMs : defaultMs;
     }
@@ -212,7 +215,7 @@ public final class Session {
         return timeoutMs;
     }
 
-    /** Opens an event stream from the stores, which reconnects to another store if its own fails. */
+    /** Opens a stream of server-sent events. If the connected store fails, the stream resumes on another store. */
     public EventStream events(String path) {
         return new EventStream(connection(endpoints()), path);
     }
@@ -256,7 +259,8 @@ public final class Session {
     }
 
     /**
-     * Whether a coordinator, not a store, returned this cluster status, as when the endpoint is a coordinator's port.
+     * Whether this response of {@code GET /v1/cluster} came from a coordinator rather than a store. That happens when
+     * the user gives a coordinator's address as the endpoint.
      */
     private static boolean isOfCoordinator(ClusterView cluster) {
         return !cluster.source().isEmpty()
@@ -290,7 +294,7 @@ public final class Session {
         return ClusterJson.view(JsonValue.of(servers.ask(Call.get("/v1/cluster"))));
     }
 
-    /** Whether these servers belong to the cluster; false, too, when they do not respond. */
+    /** Whether the servers report the same cluster ID as {@code cluster}. False if the request to them fails. */
     private static boolean isOf(ClusterView cluster, ApiClient servers) throws InterruptedException {
         try {
             return cluster(servers).clusterId().equals(cluster.clusterId());

@@ -10,9 +10,9 @@ import java.nio.charset.StandardCharsets;
 /**
  * Standard output or standard error of this process, in UTF-8 regardless of the locale, flushed line by line.
  *
- * <p>A {@link PrintStream} swallows write errors, so a full disk would look like success. This stream ends the command
- * at once with {@link ExitCode#REFUSED}. The exception is a broken pipe, as after {@code head} has exited: the command
- * then continues to its own exit code, unless it stops itself with {@link Terminal#endUnread}.
+ * <p>A {@link PrintStream} swallows write errors, so a full disk would look like success. Here, a failed write to
+ * standard output ends the command at once with {@link ExitCode#REFUSED}. Only a broken pipe, as after {@code head} has
+ * exited, is ignored: the command keeps running, unless it checks for that with {@link Terminal#endUnread}.
  */
 final class StandardStream extends OutputStream {
     private static final PrintStream OUT = text(new StandardStream(new FileOutputStream(FileDescriptor.out)));
@@ -47,7 +47,7 @@ final class StandardStream extends OutputStream {
             to.write(bytes, offset, length);
         } catch (IOException failed) {
             String why = String.valueOf(failed.getMessage());
-            // The error message may be localized, so also poll the pipe.
+            // The text "Broken pipe" may be localized, so also use poll(2) to check whether the pipe is closed.
             if (why.contains("Broken pipe") || PipeReader.isGone()) {
                 throw failed;
             }

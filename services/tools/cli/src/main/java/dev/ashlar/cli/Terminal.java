@@ -8,11 +8,11 @@ import java.util.Map;
 import dev.ashlar.common.error.MessageStream;
 
 /**
- * The standard streams and the environment of a command, which tests can replace.
+ * The standard streams and the environment variables of a command, which tests can replace.
  *
- * @param err for messages; it escapes the control characters of each line
- * @param interactive whether input and output are both a TTY. If so, printed values end with a newline, and commands do
- *     not wait for standard input
+ * @param err standard error; control characters in the printed lines are escaped
+ * @param interactive whether input and output are both a TTY. If so, {@code get} prints a newline after the value, and
+ *     {@code put} reports a missing value instead of waiting for standard input
  */
 public record Terminal(InputStream in, PrintStream out, PrintStream err, Map<String, String> env, boolean interactive) {
     public Terminal {
@@ -31,14 +31,20 @@ public record Terminal(InputStream in, PrintStream out, PrintStream err, Map<Str
                 console != null && console.isTerminal());
     }
 
-    /** Makes the process exit as soon as its output pipe is closed. For commands that wait for events. */
+    /**
+     * Makes the process exit as soon as the reader of its standard output closes the pipe. A command that waits for
+     * events, such as {@code watch}, would otherwise notice that only at its next write.
+     */
     public void endWithReader() {
         if (out == StandardStream.out()) {
             PipeReader.exitWhenClosed();
         }
     }
 
-    /** Ends the command silently if its output pipe has been closed. For commands that only print. */
+    /**
+     * Ends the command with exit code 0 if its output pipe has been closed, as in {@code ashlar ls | head}. Only for
+     * read-only commands, which can safely stop early.
+     */
     public void endUnread() {
         if (out.checkError()) {
             throw new CliException(ExitCode.OK, "");

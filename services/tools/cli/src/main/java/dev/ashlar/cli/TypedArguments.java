@@ -24,7 +24,10 @@ final class TypedArguments {
         return of(decoded, Path.of("/proc/self/cmdline"));
     }
 
-    /** Decodes the arguments again from {@code commandLine}, a file in which each ends with a NUL byte. */
+    /**
+     * Repairs arguments that the JVM could not decode, by reading their raw bytes as UTF-8 from {@code commandLine}, a
+     * file in the NUL-terminated format of {@code /proc/self/cmdline}.
+     */
     static String[] of(String[] decoded, Path commandLine) {
         if (List.of(decoded).stream().allMatch(argument -> argument.indexOf(REPLACED) < 0)) {
             return decoded;
@@ -52,7 +55,7 @@ final class TypedArguments {
                 }
             }
         } catch (IOException anotherSystem) {
-            // Without /proc the original bytes are unknown, and the caller refuses the argument.
+            // Without /proc the raw bytes are unknown, so an argument that the JVM could not decode is rejected.
         }
         return arguments;
     }

@@ -1,6 +1,6 @@
 package dev.ashlar.cli;
 
-/** The version of the command line, from the native build or else from the jar's manifest. */
+/** The version of the {@code ashlar} tool, as compiled into the native executable or given in the jar's manifest. */
 final class Version {
     private Version() {}
 

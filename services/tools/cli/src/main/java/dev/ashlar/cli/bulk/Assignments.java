@@ -3,8 +3,8 @@ package dev.ashlar.cli.bulk;
 import java.util.Map;
 
 /**
- * The assignments of a {@code .env} or {@code .properties} file. Only the last assignment of each name is imported, so
- * that it also wins with {@code --if-absent}.
+ * Collects the name=value assignments of a {@code .env} or {@code .properties} file, keeping only the last one for each
+ * name. If all were written in order, {@code import --if-absent} would keep the first value instead.
  */
 final class Assignments {
     record Assigned(int line, String value) {}

@@ -16,8 +16,8 @@ import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
 
 /**
- * Writes items with {@code POST /v1/batch}. Each item carries an idempotency key, so it can be retried after a missing
- * leader or a broken connection and is still applied once. Thread-safe.
+ * Writes items with {@code POST /v1/batch}. Each item carries an idempotency key, so it is applied only once even if it
+ * is retried after a leader election or a broken connection. Thread-safe.
  */
 public final class BatchSender {
     /** Maximum number of items in one request. */
@@ -75,7 +75,7 @@ public final class BatchSender {
             if (wrong.status() != 400 || !item.find()) {
                 throw wrong;
             }
-            // One invalid item fails the whole request. Refuse that item, and retry the others.
+            // The server rejects the whole batch if one item is invalid. Report that item, and resend the others.
             int number = Integer.parseInt(item.group(1));
             for (int i = 0; i < items.size(); i++) {
                 (i == number ? refused : later).add(new Refused(items.get(i), wrong.code(), wrong.detail()));

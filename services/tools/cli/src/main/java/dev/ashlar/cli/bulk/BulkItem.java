@@ -6,9 +6,9 @@ import java.util.Map;
 import dev.ashlar.client.http.JsonValue;
 
 /**
- * One write of a batch.
+ * One put or delete of a bulk import.
  *
- * @param place the item's position in the input, for messages
+ * @param place the item's position in the input, such as "line 12", for error messages
  * @param fields the item's JSON fields for {@code POST /v1/batch}
  */
 public record BulkItem(String place, String key, Map<String, Object> fields) {
@@ -22,7 +22,7 @@ public record BulkItem(String place, String key, Map<String, Object> fields) {
         return Base64.getDecoder().decode(text("value"));
     }
 
-    /** The Content-Type that is written; empty when the item names none. */
+    /** The Content-Type to store with the value; empty if the input specifies none. */
     public String contentType() {
         return text("content_type");
     }

@@ -6,8 +6,8 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Splits a stream into JSON documents: its lines, the elements of an array, or the {@code kvs} of {@code etcdctl get -w
- * json}. Holds only one document in memory at a time. Not thread-safe.
+ * Splits an export file into one JSON document per key. The input can be JSON Lines, a JSON array, or the output of
+ * {@code etcdctl get -w json}. Holds only one document in memory at a time. Not thread-safe.
  */
 final class Documents {
     /** The top-level structure of the input: JSON lines, a JSON array, or etcdctl's output. */
@@ -22,12 +22,12 @@ final class Documents {
 
     private final InputStream in;
     private final Form form;
-    /** Index of the last document read or, for JSON lines, the number of its first line. */
+    /** Position of the JSON document read last, from 1: its line number in JSON Lines, otherwise its array index. */
     private long number;
 
     private long linesRead;
     private boolean ended;
-    /** The field {@code count} of etcd's response. */
+    /** The number of keys according to the field {@code count} in etcdctl's JSON output. */
     private String count = "0";
     /** Whether the input's top-level JSON object has fields that etcd's range response does not have. */
     private boolean hasForeignFields;
@@ -78,17 +78,17 @@ final class Documents {
         return start.matches("(?s)\\{\\s*\"(header|kvs|count|more)\"\\s*:.*") ? Form.ETCD : Form.LINES;
     }
 
-    /** The position of the last document, for messages. */
+    /** Describes where the JSON document read last is in the input, such as "line 3", for error messages. */
     String place() {
         return (form == Form.LINES ? "line " : "item ") + number;
     }
 
-    /** Whether the last document was a line at the end of the stream, without a line break. */
+    /** Whether JSON Lines input ended without a newline after the line just read, which may thus be truncated. */
     boolean endedWithinLine() {
         return form == Form.LINES && ended;
     }
 
-    /** The next document, null at the end; an {@link IOException} when the stream is incomplete. */
+    /** Returns the next JSON document, or null at the end of the input. Throws if a JSON array is truncated. */
     byte[] next() throws IOException {
         if (ended) {
             return null;

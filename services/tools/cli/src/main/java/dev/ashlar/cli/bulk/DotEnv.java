@@ -7,8 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a {@code .env} file with the syntax of Docker Compose, except that variables are not expanded. Syntax that the dotenv
- * of Node or Python, a shell or systemd reads differently gets a warning. Messages never quote a value, since these files hold secrets.
+ * Reads a {@code .env} file with the syntax of Docker Compose, except that variables are not expanded. It warns about
+ * syntax that a shell, systemd, or the dotenv libraries of Node and Python would read differently. Messages never quote
+ * a value, since these files hold secrets.
  */
 final class DotEnv {
     private static final Pattern ASSIGNMENT = Pattern.compile("\\h*+(?:export\\h++)?([^\\s\\h=#'\"]++)\\h*+=");

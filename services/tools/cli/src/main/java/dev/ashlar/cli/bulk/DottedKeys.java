@@ -5,8 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Flattens a {@link Tree} into the property names of Spring and Quarkus, such as {@code server.hosts[0].name}. The
- * limits apply to the expanded document, since a few lines of aliases can stand for billions of keys.
+ * Flattens a YAML or JSON document into property names as Spring and Quarkus use them, such as
+ * {@code server.hosts[0].name}. The node count and the total size are limited after YAML aliases are expanded, since a
+ * few lines of aliases can stand for billions of keys.
  */
 final class DottedKeys {
     static final String NULL_NOTE = "with a null, which is stored as the text that was typed";
@@ -40,7 +41,7 @@ final class DottedKeys {
         }
     }
 
-    /** Adds the keys for a node and its children. {@code depth} is the node's nesting level. */
+    /** Flattens a YAML or JSON node at nesting level {@code depth} into one dotted key for each leaf value. */
     private void add(String key, Tree node, int depth) throws IOException {
         Tree.checkDepth(depth, node.line());
         chars += key.length()
@@ -71,8 +72,8 @@ final class DottedKeys {
     }
 
     /**
-     * Appends a name to its parent's dotted key. As in Quarkus, {@code ~} stands for the parent itself. As in Spring, a
-     * name in brackets is appended without a dot.
+     * Appends a child's name to its parent's key with a dot. As in Quarkus, the name {@code ~} yields the parent's key
+     * unchanged. As in Spring, a name in square brackets is appended without a dot.
      */
     private static String joined(String parent, String name) {
         if (name.equals("~")) {

@@ -19,7 +19,7 @@ import dev.ashlar.common.Limits;
 final class Folder {
     private final Path root;
     private final Items items;
-    /** The folders from the root to the current one, to detect a loop of links. */
+    /** The directories from the import's root to the one being read, to detect cycles of symbolic links. */
     private final Set<Path> ancestors = new HashSet<>();
 
     private long files;
@@ -84,8 +84,8 @@ final class Folder {
     }
 
     /**
-     * Whether a path has a hidden component. Names that begin with two dots are exempt, since the files of a mounted
-     * ConfigMap link into such a folder.
+     * Whether a path has a component below the imported folder that begins with a dot. Names with two leading dots do
+     * not count, since Kubernetes mounts a ConfigMap's files as symlinks into such a directory ({@code ..data}).
      */
     private boolean isHidden(Path real) {
         for (Path name : root.relativize(real)) {

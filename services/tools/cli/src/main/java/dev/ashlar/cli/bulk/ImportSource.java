@@ -18,7 +18,7 @@ import dev.ashlar.common.syntax.Syntax;
 
 /** The input of {@code ashlar import} and {@code ashlar diff}: a folder, a file or a pipe. It can be read repeatedly. */
 public final class ImportSource implements AutoCloseable {
-    /** Receives the valid items, in the order of the input. */
+    /** Receives each valid put or delete that is parsed from the input, in input order. */
     public interface Sink {
         void accept(BulkItem item) throws InterruptedException;
     }
@@ -30,7 +30,7 @@ public final class ImportSource implements AutoCloseable {
         PROPERTIES,
         YAML,
         NESTED_JSON,
-        /** Detected from the content: nested JSON if the text begins with a brace, otherwise YAML. */
+        /** YAML or nested JSON, when the file name does not say which. Text that begins with a brace is JSON. */
         NESTED
     }
 
@@ -51,7 +51,10 @@ public final class ImportSource implements AutoCloseable {
         this.allowsEmpty = given.has("--allow-empty");
     }
 
-    /** Adds the options that {@link #open} reads. The command declares the argument {@code FILE}. */
+    /**
+     * Adds the input options that {@code import} and {@code diff} share, such as {@code --format}, to a command's
+     * syntax. The command itself must declare the positional argument {@code FILE}.
+     */
     public static Syntax withOptions(Syntax syntax) {
         return syntax.option("--prefix", "PREFIX", "Put this text in front of every key of the input, such as app/.")
                 .option(
@@ -63,7 +66,7 @@ public final class ImportSource implements AutoCloseable {
                 .flag("--allow-empty", "Accept empty input, and an export in which no key has a value.");
     }
 
-    /** The name of the input, for messages. */
+    /** Returns the input's file name, or "standard input", for use in messages. */
     public static String name(Given given) {
         return given.text("FILE").equals("-") ? "standard input" : given.text("FILE");
     }
@@ -71,7 +74,7 @@ public final class ImportSource implements AutoCloseable {
     public static ImportSource open(Given given, InputStream standardInput) throws IOException {
         String name = given.text("FILE");
         if (name.isEmpty()) {
-            // Path.of("") is the current folder, and an unset shell variable must not import that.
+            // An empty file name, as from an unset shell variable, would otherwise import the current directory.
             throw new CliException(ExitCode.USAGE, "FILE is empty; name a file or a folder, or - for standard input");
         }
         Path path = Path.of(name);

@@ -24,7 +24,7 @@ public final class Items {
     private static final int PLACES_MAX = 20;
     private static final int REMEMBERED_KEYS_MAX = 250_000;
 
-    /** The number of keys that one warning applies to, and their first positions in the input. */
+    /** The occurrences of one import warning: how many keys it affects, and where the first few are in the input. */
     private static final class Noted {
         private final List<String> firstPlaces = new ArrayList<>();
         private long count;
@@ -86,7 +86,8 @@ public final class Items {
     }
 
     /**
-     * Validates an item and forwards it to the {@link ImportSource.Sink}.
+     * Validates one key and value of an import. A valid item goes to the {@link ImportSource.Sink}, and an invalid one
+     * is recorded as an error.
      *
      * @param fields additional JSON fields for {@code POST /v1/batch}; a field {@code op} overrides the default
      *     operation, {@code put}
@@ -111,7 +112,7 @@ public final class Items {
             all.put("key", whole);
             BulkItem item = new BulkItem(place, whole, all);
             if (!item.deletes() || value.length > 0) {
-                // Always base64: JSON escapes could make a text of the largest size too long for a request.
+                // Send text values as base64 too: JSON escaping could expand a large one beyond the request size limit.
                 all.put("value", Base64.getEncoder().encodeToString(value));
             }
             valid++;
@@ -146,7 +147,10 @@ public final class Items {
         }
     }
 
-    /** Records that a warning applies to one more key. The warning is printed as "N keys", followed by {@code what}. */
+    /**
+     * Records a warning about the imported key at {@code place}. Identical warnings are merged into one line, which
+     * gives the number of affected keys, the text {@code what}, and their positions.
+     */
     void noteKey(String place, String what) {
         Noted noted = keyNotes.computeIfAbsent(what, first -> new Noted());
         if (++noted.count <= PLACES_MAX) {

@@ -15,8 +15,8 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.query.Durations;
 
 /**
- * Reads the output of {@code ashlar export}, {@code etcdctl get -w json}, {@code consul kv export} and Consul's
- * {@code ?recurse}.
+ * Parses a JSON export for import: the output of {@code ashlar export}, {@code etcdctl get -w json},
+ * {@code consul kv export}, or Consul's {@code GET /v1/kv/?recurse}.
  */
 final class JsonExport {
     private static final String PLAIN_TEXT = "Write plain text as `text`: {\"key\":\"a\",\"text\":\"b\"}";
@@ -26,9 +26,9 @@ final class JsonExport {
 
     private final Documents documents;
     private final Items items;
-    /** Whether any document has a key field. If none has, the input is not an export. */
+    /** Whether any JSON object read so far has a {@code key} field. Otherwise the input is not a key-value export. */
     private boolean recognized;
-    /** Whether some item has a value, or is a deletion. */
+    /** Whether any item so far has a value or is a delete. Detects exports made with {@code --keys-only}. */
     private boolean hasValues;
 
     private JsonExport(Documents documents, Items items) {
@@ -37,8 +37,8 @@ final class JsonExport {
     }
 
     /**
-     * Reads an export. Returns whether its format has an end marker, which distinguishes an empty export from a failed
-     * one.
+     * Parses an export into {@code items}. Returns true if a closing bracket proves that the export is complete. JSON
+     * Lines have no such end marker, so empty input may also mean that the exporting command failed.
      */
     static boolean read(InputStream in, Items items, boolean allowsKeysOnly) throws IOException, InterruptedException {
         Documents documents = new Documents(in);
@@ -150,14 +150,15 @@ final class JsonExport {
         }
         byte[] value = base64(key, "value", item.path("value"));
         if (value != null && !item.has("op") && ValuePreview.text(value) == null) {
-            // Reject a value that decodes to binary data: it is probably a plain word that happens to be valid base64.
+            // An item without "op" is probably handwritten. If its "value" decodes to binary data, the author most
+            // likely meant plain text that happens to be valid base64.
             reject(key, "`value` is base64, and this one does not decode to text. " + PLAIN_TEXT);
         } else if (value != null) {
             items.put(documents.place(), key, value, fields);
         }
     }
 
-    /** What is wrong with an item of Ashlar's own format; null when nothing is. */
+    /** Validates an item in the format of {@code ashlar export}. Returns the error message, or null if it is valid. */
     private static String problem(JsonValue item) {
         if (!item.isObject()) {
             return "not an object such as {\"key\":\"a\",\"text\":\"b\"}";
@@ -194,8 +195,8 @@ final class JsonExport {
     /** Decodes a base64 field. If it is invalid, rejects the item and returns null. */
     private byte[] base64(String key, String field, JsonValue text) {
         if (!text.isText() && !text.isNull() && !text.equals(JsonValue.NOTHING)) {
-            // Without this check, a JSON object would be stored as an empty value, and 8080 or true would be decoded as
-            // base64.
+            // A base64 field must be a JSON string. Otherwise an object would be stored as an empty value, and 8080 or
+            // true would be decoded as base64.
             reject(key, "`" + field + "` must be a JSON string in base64. " + PLAIN_TEXT);
             return null;
         }

@@ -58,7 +58,7 @@ final class TextFile {
         return true;
     }
 
-    /** Normalizes line endings and removes byte order marks, which concatenated files also have on later lines. */
+    /** Normalizes line endings, and removes byte order marks from every line, as files may have been concatenated. */
     private static String normalized(String text) {
         return text.replace("\r\n", "\n").replace('\r', '\n').replaceAll("(?m)^\uFEFF+", "");
     }

@@ -25,8 +25,8 @@ import org.yaml.snakeyaml.reader.ReaderException;
 import org.yaml.snakeyaml.reader.StreamReader;
 
 /**
- * Reads YAML from the events of SnakeYAML. Events need no reflection, and keep {@code no} and {@code 007} as text.
- * Error messages give line numbers and never quote values, which may be secrets.
+ * Parses YAML with SnakeYAML's low-level event API, which needs no reflection and keeps scalars such as {@code no} and
+ * {@code 007} as text. Error messages give line numbers and never quote values, which may be secrets.
  */
 final class YamlTree {
     /** Maximum input size, as in SnakeYAML's default. Parsing time grows with the square of a scalar's length. */
@@ -45,7 +45,7 @@ final class YamlTree {
 
     private final Parser parser;
     private final Items items;
-    /** Anchored nodes by name. A node is added only once it is complete, so that it cannot contain itself. */
+    /** Nodes by YAML anchor name. A node is added only once it is fully parsed, so aliases cannot form a cycle. */
     private final Map<String, Tree> anchors = new HashMap<>();
 
     private long mergedEntries;

@@ -20,7 +20,7 @@ final class Arguments {
 
     /** Converts the failure to start a user's command into an error with the exit code that a shell would use. */
     static CliException notStarted(IOException failure) {
-        // Match the errno, since the message text may be localized.
+        // Detect a missing executable by its errno (2, ENOENT), since the error text may be localized.
         boolean missing =
                 NO_SUCH_FILE.matcher(String.valueOf(failure.getMessage())).find();
         return new CliException(
@@ -47,7 +47,7 @@ final class Arguments {
 
     /** Builds write options from {@code --idempotency-key} and {@code --if-revision}. Either may be null. */
     static WriteOptions writeOptions(String idempotencyKey, Long ifRevision) {
-        // Without an idempotency key, the client generates one for the writes that support it.
+        // If the user gives no idempotency key, the Java client generates one for each write that accepts it.
         WriteOptions options = idempotencyKey == null
                 ? WriteOptions.NONE
                 : WriteOptions.NONE.idempotencyKey(idempotencyKey(idempotencyKey));

@@ -19,19 +19,22 @@ import dev.ashlar.cli.FileTrouble;
 import dev.ashlar.cli.Terminal;
 
 /**
- * The verified backup that an argument names, as a file that can be read more than once. Standard input and objects in S3
- * are copied into a temporary directory, which only the user can read and which {@link #close} deletes.
+ * A backup that the user named on the command line, verified and available as a local file that can be read repeatedly.
+ * A backup from standard input or S3 is copied into a temporary directory, which only the user can read and which
+ * {@link #close} deletes.
  *
- * @param name what to call the backup in messages
+ * @param name the backup's path or URL, for messages
  */
 record BackupSource(String name, Path file, Backup contents, boolean isTemporary) implements AutoCloseable {
     /**
-     * Opens and verifies a backup.
+     * Opens a backup and verifies its integrity. From an S3 folder it takes the newest backup, but skips those that are
+     * empty or come from a partly restored cluster: a replacement cluster is often backed up before it is restored.
      *
-     * @param argument a file, {@code -}, {@code s3://BUCKET/KEY}, or {@code s3://BUCKET/FOLDER/} for the newest backup
-     *     that contains keys
-     * @param isUsed whether the file is then restored or converted. Both verify the data of a RocksDB checkpoint, so
-     *     this method skips that check for a local file
+     * @param argument a file, {@code -} for standard input, {@code s3://BUCKET/KEY} or {@code s3://BUCKET/FOLDER/}
+     * @param keyspace the keyspace that the caller needs, or empty for all. Backups in an S3 folder that exclude a
+     *     needed keyspace are skipped too
+     * @param isUsed whether the caller will restore or export the backup, which verifies the data of a RocksDB
+     *     checkpoint anyway. If so, a local checkpoint's data is not verified here as well
      */
     static BackupSource of(String argument, Optional<String> keyspace, boolean isUsed, Terminal terminal)
             throws IOException {
@@ -46,7 +49,7 @@ record BackupSource(String name, Path file, Backup contents, boolean isTemporary
         return source;
     }
 
-    /** Like {@link #of}, but for an S3 folder it opens the newest backup even if that contains no keys. */
+    /** Opens and verifies a backup. From an S3 folder it takes the newest backup, even an empty or partial one. */
     static BackupSource newest(String argument, Terminal terminal) throws IOException {
         return open(argument, terminal, _ -> Optional.empty());
     }
@@ -65,7 +68,8 @@ record BackupSource(String name, Path file, Backup contents, boolean isTemporary
             return new BackupSource(argument, Path.of(argument), verify(Path.of(argument), terminal), false);
         }
         Path copy = Files.createTempDirectory("ashlar-").resolve("copy.backup");
-        // Clean up after Ctrl-C too. deleteOnExit() deletes in reverse order, so the directory goes last.
+        // Delete the temporary copy after Ctrl-C too. deleteOnExit() works in reverse order, so the directory goes
+        // last.
         List.of(copy.getParent(), copy, Download.part(copy))
                 .forEach(path -> path.toFile().deleteOnExit());
         try {
@@ -120,7 +124,7 @@ record BackupSource(String name, Path file, Backup contents, boolean isTemporary
     }
 
     static Bucket bucket(S3Location location, Terminal terminal) throws IOException {
-        // The SDK logs through SLF4J, which would warn that the command line has no logger.
+        // The S3 SDK logs through SLF4J. Suppress SLF4J's warning that this program has no logging backend.
         System.setProperty("slf4j.internal.verbosity", "ERROR");
         return Bucket.open(location, terminal.env());
     }

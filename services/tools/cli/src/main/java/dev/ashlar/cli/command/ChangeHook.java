@@ -9,8 +9,8 @@ import dev.ashlar.client.http.EventStream;
 import dev.ashlar.client.http.JsonValue;
 
 /**
- * A user's command that runs once for each watched change, sequentially. It receives the change in environment
- * variables, and the new value on standard input.
+ * The user's command in {@code ashlar watch -- COMMAND}, which runs once for each put or delete, sequentially. It
+ * receives the event type, key and revision in environment variables, and the new value on standard input.
  */
 final class ChangeHook {
     private final List<String> command;
@@ -19,7 +19,7 @@ final class ChangeHook {
         this.command = command;
     }
 
-    /** Runs the command for one change, and returns its exit code. */
+    /** Runs the user's command for one watched put or delete, and returns its exit code. */
     int run(EventStream.Event event, JsonValue change) throws InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectOutput(ProcessBuilder.Redirect.INHERIT)
@@ -41,7 +41,7 @@ final class ChangeHook {
                 in.write(Base64.getDecoder().decode(change.path("value").asText()));
             }
         } catch (IOException unread) {
-            // Ignore a broken pipe: the command need not read the value.
+            // Ignore a broken pipe: the user's command may exit without reading the value from standard input.
         }
         return process.waitFor();
     }

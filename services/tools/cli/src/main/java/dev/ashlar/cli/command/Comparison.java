@@ -17,7 +17,7 @@ import dev.ashlar.client.http.JsonValue;
  * --prune}. Holds in memory the input's keys with a hash and preview of each value, and one page of the cluster's keys.
  */
 final class Comparison {
-    /** How a key of the cluster relates to the input. */
+    /** The result of comparing one key between the import file and the cluster. */
     enum Change {
         CREATE,
         REPLACE,
@@ -27,22 +27,25 @@ final class Comparison {
         SAME
     }
 
-    /** The hash, size and preview of a value. {@code contentType} is empty if the input specifies none. */
+    /**
+     * Summary of a value in the import file or the cluster: its SHA-256 hash, size and first characters.
+     * {@code contentType} is empty if the file specifies none.
+     */
     record Value(String hash, int bytes, String preview, String contentType, boolean expires) {
         static Value of(byte[] value, String contentType, boolean expires) {
             return new Value(sha256(value), value.length, ValuePreview.of(value), contentType, expires);
         }
     }
 
-    /** Receives the result for each key. A value is null on the side that lacks the key. */
+    /** Receives each compared key with its values in the cluster and in the import file. A missing value is null. */
     interface Listener {
         void accept(Change change, String key, Value cluster, Value input);
     }
 
-    /** The input's values by key. The value is null for a key that the input deletes. */
+    /** The values of the import file, by key. Null stands for a key that the import deletes. */
     private final Map<String, Value> wanted = new LinkedHashMap<>();
 
-    /** Adds an item of the input. If a key occurs twice, the last item counts. */
+    /** Adds a put or delete of the import file to the comparison. If a key occurs twice, the last item wins. */
     void add(BulkItem item) {
         wanted.put(
                 item.key(),
@@ -53,10 +56,11 @@ final class Comparison {
     }
 
     /**
-     * Runs the comparison. May be called only once.
+     * Reads the cluster's keys, compares them with the import file, and reports each result to the listener. May be
+     * called only once.
      *
      * @param scope a prefix under which keys that exist only in the cluster are reported too; null to compare only the
-     *     input's keys
+     *     file's keys
      */
     void run(ApiClient stores, String scope, Listener listener) throws InterruptedException {
         if (scope == null && wanted.isEmpty()) {

@@ -172,7 +172,7 @@ public final class CompletionCommand implements Command {
         return (names.isEmpty() ? "" : " names=" + names) + " ;;\n";
     }
 
-    /** Returns the kind of names, such as "keys" or "stores", that completes an argument; empty if there is none. */
+    /** Returns what tab completion offers for an argument, such as "keys" or "stores"; empty if it offers no names. */
     private static String names(String command, String label) {
         return switch (label) {
             case "KEY", "PREFIX" -> "keys";

@@ -59,7 +59,8 @@ public final class ContextCommand implements Command {
             // Validate the endpoints before saving them.
             var unused = session.endpoints();
         }
-        // Another endpoint may be another cluster, which must not get the token of the old one.
+        // With --endpoint, discard the context's saved settings: the new address may belong to a different cluster,
+        // which must not receive the old cluster's token.
         Context old = isNew ? Context.NONE : contexts.get(name);
         contexts.put(
                 name,

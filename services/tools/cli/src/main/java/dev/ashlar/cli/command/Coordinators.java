@@ -37,7 +37,7 @@ final class Coordinators {
         return root.coordinators(named).ask(Call.get(path));
     }
 
-    /** Sends a GET request, as for a dry run, and prints the response. */
+    /** Sends a GET request to the coordinators and prints the response. */
     int get(Session root, String path) throws InterruptedException {
         return show(root, JsonValue.of(ask(root, path)));
     }

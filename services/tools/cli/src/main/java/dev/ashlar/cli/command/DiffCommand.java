@@ -21,7 +21,7 @@ import dev.ashlar.common.syntax.Syntax;
 
 /** {@code ashlar diff}: shows the values that an import would change. */
 public final class DiffCommand implements Command {
-    /** Number of differences that are printed with the same column widths. */
+    /** Number of differing keys that are buffered, to align their table columns, before they are printed. */
     private static final int ROWS_MAX = 1_000;
 
     private final Table table = new Table("", "KEY", "BYTES", "VALUE");

@@ -5,7 +5,10 @@ import dev.ashlar.cli.Session;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar drain}: moves all leaderships off a store, until it is undrained or restarts. */
+/**
+ * {@code ashlar drain}: transfers the leadership of every shard away from a store. The drain lasts until
+ * {@code ashlar undrain} or the store's restart.
+ */
 public final class DrainCommand implements Command {
     private static final StoreOrder ORDER = new StoreOrder("drain", "leaders", "leadership");
 

@@ -88,8 +88,9 @@ public final class EditCommand implements Command {
     }
 
     /**
-     * Returns the options for writing the edited value back. They keep the key's lease unless a TTL is given, since the
-     * key would otherwise become permanent. Without a lease they keep the content type.
+     * Returns the options for writing the edited value back if the key's revision is unchanged. A leased key keeps its
+     * lease, so that it still expires, unless the user gave {@code --ttl}. Otherwise the content type is preserved; a
+     * put with a lease cannot store one.
      */
     private static WriteOptions replacing(Answer stored, WriteOptions options, boolean hasTtl) {
         WriteOptions unchanged = options.ifRevision(stored.revision());

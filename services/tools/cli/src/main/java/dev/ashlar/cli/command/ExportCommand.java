@@ -75,7 +75,7 @@ public final class ExportCommand implements Command {
         try {
             count = export(pages, root);
         } catch (AshlarException failed) {
-            // JSON lines have no end marker, so mark the failure: an import must not accept a partial export.
+            // Truncated JSON Lines look complete, so append an error line that makes an import reject this export.
             if (started) {
                 out.println(JsonValue.line(Map.of("export_failed", failed.code())));
             }

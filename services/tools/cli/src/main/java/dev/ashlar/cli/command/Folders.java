@@ -11,8 +11,9 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
 
 /**
- * Lists one level of the key hierarchy, like a directory: the keys directly under a prefix, and one folder for each
- * group of keys that continue after a slash. The scan skips past each folder, so a large one costs only one page.
+ * Lists one level of slash-separated keys, like a directory: under {@code app/}, the key {@code app/db/url} appears as
+ * the folder {@code app/db/}. Each request starts after the last folder seen, so at most one page of a large folder's
+ * keys is fetched.
  */
 final class Folders {
     private static final int PAGE_KEYS = 200;
@@ -54,7 +55,7 @@ final class Folders {
 
     private void page() throws InterruptedException {
         if (!folder.isEmpty()) {
-            // '0' follows '/' in ASCII, so this sorts after every key in the folder.
+            // Skip the folder's remaining keys: '0' follows '/' in ASCII, so "db0" sorts after every key in "db/".
             query.put("from", folder.substring(0, folder.length() - 1) + "0");
             query.remove("cursor");
         }

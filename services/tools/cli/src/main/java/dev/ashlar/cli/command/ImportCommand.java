@@ -27,12 +27,15 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar import}: validates the whole input, writes it, and then prunes. */
+/**
+ * {@code ashlar import}: validates a whole file or folder, and then writes its keys to the cluster. With
+ * {@code --prune}, it finally deletes the keys under {@code --prefix} that the input lacks.
+ */
 public final class ImportCommand implements Command {
     private final Comparison comparison = new Comparison();
-    /** Keys that {@code --prune} does not write again, so that their watchers see no change. */
+    /** Keys whose stored value need not change. {@code --prune} skips their puts, so that watchers get no event. */
     private final Set<String> unchanged = new HashSet<>();
-    /** Keys that {@code --prune} deletes. */
+    /** Keys under {@code --prefix} that exist in the cluster but not in the input. {@code --prune} deletes them. */
     private final Set<String> obsolete = new LinkedHashSet<>();
 
     private Session root;
@@ -41,7 +44,7 @@ public final class ImportCommand implements Command {
     private boolean dryRun;
     private boolean ifAbsent;
     private boolean skip;
-    /** Number of input keys that already begin with {@code --prefix}, and so would get it twice. */
+    /** Number of input keys that already begin with {@code --prefix}, which the import would prepend a second time. */
     private long prefixedTwice;
 
     private long plannedWrites;
@@ -120,7 +123,7 @@ public final class ImportCommand implements Command {
     }
 
     private void checkPruneOptions() {
-        // Without a separator, pruning "app" would also delete the keys of "apple/".
+        // The prefix must end with a separator: pruning "app" would also delete the keys under "apple/".
         if (prefix.isEmpty() || Character.isLetterOrDigit(prefix.codePointBefore(prefix.length()))) {
             throw new CliException(
                     ExitCode.USAGE,

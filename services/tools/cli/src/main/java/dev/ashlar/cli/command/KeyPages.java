@@ -23,7 +23,7 @@ final class KeyPages {
         this.left = limit == null ? Long.MAX_VALUE : limit;
     }
 
-    /** Whether the server has omitted keys that only etcd's API can write, such as binary keys. */
+    /** Whether the listing left out keys that the HTTP API cannot return, such as binary keys from etcd clients. */
     boolean hasOmitted() {
         return hasOmitted;
     }

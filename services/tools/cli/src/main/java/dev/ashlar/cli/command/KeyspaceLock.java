@@ -15,8 +15,8 @@ import dev.ashlar.client.http.Utf8;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
- * Implements {@code ashlar lock} in a keyspace. Keyspaces have no {@code /v1/locks}, so this class uses the Java
- * client's lease-based lock, and imitates the JSON and the errors of that route.
+ * Implements {@code ashlar lock --keyspace}. The HTTP lock API, {@code /v1/locks}, is not available in a keyspace, so
+ * this class uses the Java client's lease-based lock. It returns the same JSON and errors as {@code /v1/locks}.
  *
  * @param client keeps no connection open, and so need not be closed
  */
@@ -50,7 +50,8 @@ record KeyspaceLock(AshlarClient client, String name) {
     }
 
     /**
-     * Releases the owner's lock. That needs a {@link HeldLock} handle, which is obtained by acquiring the lock again.
+     * Releases the lock if {@code owner} holds it. The Java client releases only through a {@link HeldLock} handle, so
+     * this method first gets one by acquiring the lock again as the same owner.
      */
     void release(String owner) {
         LockHolder holder = client.lockHolder(name).orElseThrow(KeyspaceLock::free);

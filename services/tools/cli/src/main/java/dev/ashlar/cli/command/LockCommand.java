@@ -180,7 +180,7 @@ public final class LockCommand implements Command {
 
     private int run(String who) throws InterruptedException {
         Duration time = Duration.ofMillis(ttlMs);
-        // A short timeout, so that a release without a response does not hold up the exit.
+        // Use a short request timeout, so that an unresponsive store cannot delay the exit while the lock is released.
         try (AshlarClient client = root.client(Math.min(Math.max(ttlMs / 6, CALL_MS_MIN), root.timeoutMs()))) {
             // Acquiring the lock again as the same owner returns a handle and renews the full TTL.
             HeldLock lock = client.lock(name, who, time, Duration.ZERO)
@@ -193,8 +193,8 @@ public final class LockCommand implements Command {
     }
 
     /**
-     * Generates a unique owner name from the user, host and pid, plus a UUID. Containers can share the first three, and
-     * processes with the same owner would all get the lock.
+     * Generates a unique name for the lock's owner from the user, host, pid and a UUID. Without the UUID, two
+     * containers could get the same name, and both would then hold the lock.
      */
     private static String ownerOfThisRun() {
         return System.getProperty("user.name") + "@" + host() + "/"

@@ -12,8 +12,9 @@ import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
 /**
- * {@code ashlar recover}: builds a backup from an archive, or from the disks that remain after a loss of quorum. It
- * runs the store's executable, which contains the state machine.
+ * {@code ashlar recover}: builds a backup file from the continuous backup archive, or from the disks that remain after
+ * a loss of quorum. It delegates to the store server's executable, since replaying a Raft log needs the store's state
+ * machine.
  */
 public final class RecoverCommand implements Command {
     @Override

@@ -36,7 +36,10 @@ import dev.ashlar.common.syntax.Syntax;
 public final class RestoreCommand implements Command {
     private static final String ONLY = "--only-keyspace";
     private static final List<String> CONNECTION = List.of("--endpoint", "--context", "--token-file", "--cacert");
-    /** Default of {@code --timeout}. A stalled write times out after 10 s, so the usual 15 s leave no time to retry. */
+    /**
+     * Default of {@code --timeout} for a restore. A stalled write fails only after 10 s, so the other commands' default
+     * of 15 s would leave too little time to retry it.
+     */
     private static final long TIMEOUT_MS = 60_000;
 
     @Override

@@ -35,8 +35,8 @@ final class StatusWatch {
     private static final String END_OF_FRAME = "---";
     private static final long PAUSE_MS = 1_000;
     /**
-     * Request timeout. It exceeds the time that a store waits for the coordinator leader before responding with the
-     * cluster status that it knows locally.
+     * Timeout of a status request. A store first asks the leading coordinator, and falls back to its local view of the
+     * cluster if that takes too long. This timeout is long enough to receive that fallback response.
      */
     private static final long TIMEOUT_MS = 3_000;
 
@@ -106,8 +106,8 @@ final class StatusWatch {
     }
 
     /**
-     * Orders the servers for the next poll. The server that just responded stays first if its status came from the
-     * coordinator leader; otherwise the following server comes first.
+     * Orders the servers for the next status poll. The server that just responded is tried first again if it returned
+     * the leading coordinator's view of the cluster. If it had only its local view, the next server is tried first.
      */
     private List<URI> nextServers(ClusterView view, URI last) {
         List<URI> all = new ArrayList<>(
@@ -126,8 +126,9 @@ final class StatusWatch {
     }
 
     /**
-     * Returns the cluster's advertised addresses, as fallbacks while the configured endpoints restart. Empty unless an
-     * endpoint is itself an advertised address: behind a Service or a port forward, the others are unreachable.
+     * Returns the advertised addresses of all stores and coordinators, to poll while the configured endpoints restart.
+     * Empty if no configured endpoint is among them: the user then connects through a Kubernetes Service or a port
+     * forward, and probably cannot reach the advertised addresses.
      */
     private static List<URI> alternatives(ClusterView view, List<URI> endpoints) {
         List<String> addresses = Stream.concat(

@@ -12,11 +12,12 @@ import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
 /**
- * A long-running operation on a store, such as a drain, which the command can wait for.
+ * Asks the coordinators to drain or decommission a store and, with {@code --wait}, polls until that has finished.
  *
- * @param path the last segment of the operation's URL
- * @param field the store's counter in {@code GET /v1/cluster} that reaches 0 when the operation is done
- * @param left the noun for what the counter counts, for messages
+ * @param path the last segment of the operation's URL, such as {@code drain}
+ * @param field the store's count in {@code GET /v1/cluster}, such as {@code replicas}, that is 0 when the operation has
+ *     finished
+ * @param left the singular noun for progress messages such as "2 replicas left"
  */
 record StoreOrder(String path, String field, String left) {
     private static final String WAIT = "--wait";

@@ -15,12 +15,15 @@ import dev.ashlar.cli.dev.ServicePrograms;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.launch.Service;
 
-/** Runs {@code recover} in the store's executable, which contains the state machine. */
+/**
+ * Runs the store server's {@code recover} subcommand as a child process. Building a backup from a replica's files needs
+ * the store's Raft state machine, which the command-line tool does not include.
+ */
 final class StoreProgram {
     static final String NATIVE = "--native";
     static final String NATIVE_HELP = "In a checkout: run the native executable of the store instead of its jar.";
 
-    /** Seconds that the process gets after SIGTERM to delete its temporary files. */
+    /** Seconds between SIGTERM and SIGKILL, in which the child process can delete its temporary files. */
     private static final long STOP_S = 20;
 
     private StoreProgram() {}

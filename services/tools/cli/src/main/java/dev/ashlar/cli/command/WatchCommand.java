@@ -28,7 +28,7 @@ public final class WatchCommand implements Command {
     private String from;
     private boolean keysOnly;
     private long count;
-    /** Whether "watching" has been printed, which tells the user that no later change is missed. */
+    /** Whether the message "watching PREFIX" has been printed. It appears once, when the watch is established. */
     private boolean announced;
 
     private Optional<ChangeHook> hook = Optional.empty();
@@ -119,8 +119,8 @@ public final class WatchCommand implements Command {
     }
 
     /**
-     * Adds the HTTP status to an error that arrived as a watch event, which carries only an error code. The error is
-     * then reported like an error response.
+     * Fills in the HTTP status that belongs to an error's code. An error that arrives inside the watch stream has no
+     * status, and without one it would be reported as a usage error.
      */
     private static AshlarException withStatus(AshlarException ended) {
         return ended.known()

@@ -50,7 +50,8 @@ public final class Contexts {
     }
 
     /**
-     * Returns the named context. An empty name means the selected context, or {@link Context#NONE} if there is none.
+     * Returns the connection settings saved under a name. An empty name means the default that the user selected with
+     * {@code ashlar context}, or {@link Context#NONE} if there is no default.
      */
     public Context get(String name) {
         String wanted = name.isEmpty() ? used : name;
@@ -150,7 +151,7 @@ public final class Contexts {
         return changed != null;
     }
 
-    /** Replaces the file of contexts atomically. */
+    /** Writes all saved connection settings to the user's configuration file, replacing it atomically. */
     public void save() {
         List<String> lines = new ArrayList<>();
         lines.add("# Clusters that `ashlar --context NAME` reaches; `ashlar context` changes this file.");

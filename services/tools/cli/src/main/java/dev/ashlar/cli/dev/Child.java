@@ -9,8 +9,8 @@ import java.util.List;
 import dev.ashlar.launch.LocalProcess;
 
 /**
- * A supervised store or coordinator, across its restarts. Confined to the supervisor's thread, except for
- * {@link #process}.
+ * A store or coordinator process that {@code ashlar dev} supervises; the same object is kept across restarts. Only
+ * {@link #process} may be used outside the supervisor's thread.
  */
 final class Child {
     private final ProcessSpec spec;

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 /** Decides whether {@code ashlar dev} enables etcd's API when {@code --etcd} is not given. */
 public final class DefaultEtcd {
     /**
-     * Oldest data format for which etcd's API is enabled by default. With older data, the API would store each value
-     * twice, or refuse every request.
+     * Lowest version of the on-disk data format for which {@code ashlar dev} enables etcd's API by default. With an
+     * older format, the API would store each value twice, or refuse every request.
      */
     private static final int FIRST_FORMAT = 4;
 
@@ -22,7 +22,11 @@ public final class DefaultEtcd {
 
     private DefaultEtcd() {}
 
-    /** Returns the options with etcd's API enabled if the data and the ports allow it. Otherwise prints why not. */
+    /**
+     * Returns the options of {@code ashlar dev} with etcd's API enabled. The API stays off, with a note to the user, if
+     * one of its ports is in use or the existing data directory has too old a format. It stays off silently if the port
+     * offset would move it below port 1024.
+     */
     public static DevOptions add(DevOptions options, boolean fresh, PrintStream out) throws IOException {
         if (options.ports().etcd(0) < PortPlan.LOWEST_PORT) {
             return options;
@@ -44,8 +48,8 @@ public final class DefaultEtcd {
     }
 
     /**
-     * Whether the existing data has a format older than {@link #FIRST_FORMAT}, according to the file
-     * {@code coordinator-0/disk}.
+     * Whether an earlier {@code ashlar dev} left a data directory whose format version is too old to enable etcd's API
+     * by default. The version is read from the first coordinator's metadata file.
      */
     private static boolean hasOlderData(Path data) throws IOException {
         Path disk = data.resolve("coordinator-0/disk");

@@ -64,8 +64,8 @@ public final class DevCluster {
     }
 
     /**
-     * Writes a declaration file for each keyspace. Stores are not ready until their declared keyspaces exist, so a
-     * container's readiness probe waits for them too.
+     * Writes one empty file for each {@code --keyspace}, which tells the stores to create that keyspace. A store
+     * reports ready only once these keyspaces exist, so a container's readiness probe also waits for them.
      */
     private void declareKeyspaces() throws IOException {
         FileTree.delete(options.keyspacesDir());
@@ -74,7 +74,7 @@ public final class DevCluster {
         }
     }
 
-    /** Shutdown hook that stops the cluster and exits with 0, since a requested stop is a success for any signal. */
+    /** Shutdown hook that stops the cluster. It exits with 0, since Ctrl-C or SIGTERM is the normal way to stop. */
     private void stopAtEnd(Supervisor supervisor) {
         out.println();
         out.println("Stopping; the data stays in " + options.data());
@@ -88,7 +88,10 @@ public final class DevCluster {
         Runtime.getRuntime().halt(ExitCode.OK.number());
     }
 
-    /** Waits for the processes of an earlier {@code ashlar dev} that was killed. Its {@link Guard} is stopping them. */
+    /**
+     * Waits until the servers left behind by a killed {@code ashlar dev} have exited. That run's watchdog process
+     * ({@link Guard}) is already stopping them.
+     */
     private void awaitSurvivors() throws IOException, InterruptedException {
         List<Survivor> survivors = directory.survivors();
         if (survivors.isEmpty()) {

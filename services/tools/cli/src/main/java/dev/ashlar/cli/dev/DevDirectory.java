@@ -52,7 +52,7 @@ public final class DevDirectory implements Closeable {
                 return new DevDirectory(root, channel);
             }
         } catch (OverlappingFileLockException sameProcess) {
-            // This JVM already holds the file lock. The error below reports that like a lock of another process.
+            // This JVM already holds the directory's file lock. Report it as in use, as for any other holder.
         }
         channel.close();
         throw new CliException(
@@ -61,7 +61,7 @@ public final class DevDirectory implements Closeable {
                         + ". Stop it, or use other data and ports: --data DIR --port-offset N.");
     }
 
-    /** Reads the layout with which the data was created; empty if there is no data. */
+    /** Reads the numbers of stores, coordinators and shards that an earlier run saved; empty for a new directory. */
     public Optional<DevLayout> layout() throws IOException {
         Path file = root.resolve("layout.json");
         if (!Files.exists(file)) {

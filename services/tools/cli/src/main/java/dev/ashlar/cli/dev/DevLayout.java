@@ -7,7 +7,8 @@ import java.util.Optional;
 import dev.ashlar.cli.output.Counted;
 
 /**
- * The numbers of processes and shards with which the data was created, as saved in {@code layout.json}.
+ * The numbers of stores, coordinators and shards of a development cluster. They are saved in {@code layout.json}, so
+ * that the next {@code ashlar dev} can check whether it can reuse the data directory.
  *
  * @param shards fixed for the life of a cluster
  */
@@ -17,12 +18,15 @@ public record DevLayout(int stores, int coordinators, int shards) {
     }
 
     /**
-     * Whether existing data fits the requested numbers of processes and shards: notes for the user if it does,
-     * otherwise the reason why the data cannot be reused.
+     * Whether {@code ashlar dev} can reuse its data directory with the requested numbers of processes and shards. Holds
+     * either the reason why it cannot, or any warnings to print before starting.
      */
     public record Verdict(List<String> notes, Optional<String> refusal) {}
 
-    /** Checks whether data with this layout can be reused for the requested layout. */
+    /**
+     * Checks whether the existing development cluster can restart with the requested counts. The number of stores may
+     * change, but the numbers of shards and coordinators may not.
+     */
     public Verdict judge(DevLayout wanted) {
         if (wanted.shards != shards) {
             return refuse(
@@ -46,7 +50,8 @@ public record DevLayout(int stores, int coordinators, int shards) {
     }
 
     /**
-     * Returns the process and shard counts to save after starting with {@code wanted}. The store count never shrinks.
+     * Returns the process and shard counts to save in {@code layout.json}. The store count is the larger of the saved
+     * and the requested one, since stores that are not started still belong to the cluster.
      */
     public DevLayout grownTo(DevLayout wanted) {
         return new DevLayout(Math.max(stores, wanted.stores), coordinators, shards);

@@ -64,12 +64,12 @@ public record DevOptions(
         }
     }
 
-    /** The cluster that these options describe. */
+    /** Returns the plan that assigns ports, data directories and environment variables to the cluster's processes. */
     public ClusterPlan plan() {
         return new ClusterPlan(stores, coordinators, shards, data, ports::of);
     }
 
-    /** The directory of the files from which the stores learn which keyspaces to create. */
+    /** The directory with one file for each keyspace that the stores must create at startup. */
     Path keyspacesDir() {
         return data.resolve("run/keyspaces").toAbsolutePath();
     }

@@ -58,7 +58,7 @@ final class Guard implements Closeable {
             pipe.write((line + "\n").getBytes(StandardCharsets.US_ASCII));
             pipe.flush();
         } catch (IOException guardIsGone) {
-            // The watchdog was killed. It is only needed after a kill -9 of this process, so carry on.
+            // The watchdog process has died. Continue without it: it only cleans up if `ashlar dev` is killed.
         }
     }
 

@@ -20,8 +20,9 @@ final class LogTail {
     private LogTail() {}
 
     /**
-     * Returns the lines after offset {@code from} that explain why a process exited: those starting at the last {@value
-     * #REASON}, or else the last non-blank lines. Empty if the file cannot be read.
+     * Returns the log lines that explain why a server exited, reading only after byte offset {@code from}. These are
+     * its last "does not start" message if there is one, otherwise the last non-blank lines. Empty if the file cannot
+     * be read.
      */
     static List<String> of(Path log, long from, int lines) {
         try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {

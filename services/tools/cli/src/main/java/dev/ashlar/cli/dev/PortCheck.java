@@ -20,8 +20,8 @@ final class PortCheck {
     private PortCheck() {}
 
     /**
-     * Reserves the cluster's ports until the result is closed. If any is in use, fails with a message that names the
-     * ports, their owners, and a free offset.
+     * Reserves the development cluster's ports until the returned claim is closed. If any are in use, throws an error
+     * that names them and the listening processes, and suggests a {@code --port-offset} with free ports.
      */
     static PortClaim claim(DevOptions options) {
         PortClaim claim = new PortClaim(ports(options));

@@ -29,12 +29,13 @@ final class PortClaim implements AutoCloseable {
             } catch (BindException claimed) {
                 refused.add(port);
             } catch (SocketException noUdp) {
-                // Some sandboxes have no UDP, so the port stays unreserved. PortCheck still detects TCP listeners.
+                // Ports are reserved by binding UDP sockets, which some sandboxes forbid. Continue without the
+                // reservation: PortCheck still detects TCP listeners.
             }
         }
     }
 
-    /** Whether another process has claimed a port. */
+    /** Whether the port could not be reserved, because another process holds its reservation. */
     boolean isRefused(int port) {
         return refused.contains(port);
     }

@@ -18,9 +18,7 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.launch.Ports;
 
-/**
- * Queries the health of local processes over HTTP. Each request times out after a second, which counts as not ready.
- */
+/** Queries the health of local servers over HTTP. A server that does not respond within a second is not ready. */
 final class Probe {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final int OK = 200;
@@ -38,8 +36,9 @@ final class Probe {
     }
 
     /**
-     * Returns the number of shards with a leader, according to the first store that responds; -1 if none does. If the
-     * cluster requires tokens, all shards are assumed to have one, since a store is ready only when it serves.
+     * Returns the number of shards with a leader, according to the first store that responds; -1 if none does. This
+     * probe has no token, so after a 401 it returns the total number of shards, and startup relies on the stores'
+     * readiness checks alone.
      */
     int shardsWithLeader(List<String> storeUrls, int shards) throws InterruptedException {
         for (String url : storeUrls) {
@@ -57,7 +56,7 @@ final class Probe {
                                     .filter(shard -> shard.leaderReplica() != 0)
                                     .count();
                 } catch (IOException notYet) {
-                    // Try the next store.
+                    // The response is not valid JSON, so ask the next store for the cluster status.
                 }
             }
         }
@@ -65,10 +64,11 @@ final class Probe {
     }
 
     /**
-     * Whether a ready store has these keyspaces; false while that is unknown. If the cluster requires tokens, the list
-     * is unavailable and the store's readiness must suffice.
+     * Whether a store lists all the named keyspaces; false if the request fails. This probe has no token, so a 401
+     * counts as true: the store's readiness check, which has already passed, also waits for the keyspaces.
      *
-     * @throws CliException if a keyspace cannot be created, as with a reserved name or data of an older format
+     * @throws CliException if a keyspace cannot be created, because its name is reserved or the on-disk format is too
+     *     old, for example
      */
     boolean hasKeyspaces(String storeUrl, List<String> names) throws InterruptedException {
         if (names.isEmpty()) {

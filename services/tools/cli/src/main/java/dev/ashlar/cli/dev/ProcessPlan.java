@@ -14,7 +14,7 @@ public final class ProcessPlan {
 
     private ProcessPlan() {}
 
-    /** The processes in the order of their start; {@code programs} is the command line of each service. */
+    /** Returns the servers to launch, in start order. {@code programs} has the store and coordinator commands. */
     public static List<ProcessSpec> of(DevOptions options, Map<Service, List<String>> programs) {
         List<ProcessSpec> plan = new ArrayList<>();
         for (Service service : Service.values()) {

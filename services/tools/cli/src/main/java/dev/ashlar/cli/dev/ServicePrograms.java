@@ -12,13 +12,16 @@ import dev.ashlar.launch.Programs;
 import dev.ashlar.launch.Service;
 
 /**
- * The command line of each service, without arguments: a JVM with the built jar, or a native executable. A release
- * contains only native executables.
+ * Builds the commands that launch a store and a coordinator: either a JVM with the built jar, or a native executable.
+ * An installed release always uses native executables, since it contains no jars.
  */
 public final class ServicePrograms {
     private ServicePrograms() {}
 
-    /** Returns the command line of each service. Options in {@code ASHLAR_DEV_JAVA_OPTS} override the defaults. */
+    /**
+     * Returns the commands that launch a store and a coordinator. JVM options in {@code ASHLAR_DEV_JAVA_OPTS} override
+     * the default ones.
+     */
     public static Map<Service, List<String>> of(Terminal terminal, boolean nativeExecutables) {
         try {
             Programs programs = Programs.find();

@@ -63,7 +63,10 @@ public final class Supervisor {
         plan.forEach(spec -> children.add(new Child(spec)));
     }
 
-    /** Runs until {@link #stop}; {@code whenReady} is called once, on this thread. */
+    /**
+     * Starts the cluster's processes and restarts those that exit, until {@link #stop} is called. Runs
+     * {@code whenReady} on the calling thread when the cluster first becomes ready.
+     */
     public void run(Runnable whenReady) throws IOException, InterruptedException {
         for (Child child : children) {
             start(child);
@@ -211,7 +214,7 @@ public final class Supervisor {
             }
             stopping = true;
         }
-        // Each process exit wakes the thread in run(), which then sees the stopping flag.
+        // The thread in run() needs no interrupt: it wakes when a child process exits, and then sees the stopping flag.
         stop(Service.STORE);
         stop(Service.COORDINATOR);
         guard.close();

@@ -17,7 +17,10 @@ import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.StoreLoad;
 import dev.ashlar.common.cluster.Timeline;
 
-/** Parses the response of {@code GET /v1/cluster} into records. Fields that another version does not send are empty. */
+/**
+ * Parses the response of {@code GET /v1/cluster} into records. Fields that the server omits, as an older version may,
+ * become empty, zero or false.
+ */
 public final class ClusterJson {
     private ClusterJson() {}
 

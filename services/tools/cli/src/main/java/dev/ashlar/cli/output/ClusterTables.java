@@ -21,21 +21,24 @@ import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.StoreState;
 
 /**
- * Prints the response of {@code GET /v1/cluster} as tables of shards, stores and coordinators, followed by the
- * keyspaces, the summary and the problems.
+ * Prints the output of {@code ashlar status}: tables of shards, stores and coordinators, followed by the keyspaces'
+ * quota usage, a one-line summary, and any faults such as a store that is down.
  */
 public final class ClusterTables {
-    /** Age in seconds at which the archive is highlighted as outdated. Matches the alert AshlarArchiveOld. */
+    /**
+     * Seconds that the continuous backup may lag behind before the lag is shown in red. The alert AshlarArchiveOld has
+     * the same threshold.
+     */
     private static final long ARCHIVE_OLD_S = 120;
 
     private ClusterTables() {}
 
-    /** Prints the cluster's status. {@code keyspaces} is the text from {@link KeyspaceLine}. */
+    /** Prints the cluster's status. {@code keyspaces} is a formatted line about their quota usage, or empty. */
     public static void print(ClusterView reported, String keyspaces, Terminal terminal) {
         ClusterView view = Health.complete(reported);
         Colors colors = Colors.of(terminal);
         PrintStream out = terminal.out();
-        // Scripts read lines and words by position, so the summary comes after the tables.
+        // Scripts parse this output by line and word position, so the summary line goes below the tables, not here.
         out.println("cluster " + text(view.clusterId()) + "   health " + colors.state(text(view.health()))
                 + "   map epoch " + view.mapEpoch() + "   " + source(view));
         List<StoreInfo> stores = list(view.stores());
@@ -61,8 +64,8 @@ public final class ClusterTables {
         }
         summary(view).ifPresent(text -> {
             out.println();
-            // Without a label such as "summary:", scripts would mistake a line that begins with a store's name for that
-            // store's table row.
+            // The summary may begin with a store's name. Prefix it with a label, so that scripts do not mistake it for
+            // that store's table row.
             out.println((view.summary().progressing() ? colors.state("progressing") : "summary") + ": " + text);
         });
         archive(view, Instant.now(), colors).ifPresent(out::println);
@@ -82,14 +85,20 @@ public final class ClusterTables {
         return "as seen by " + text(view.source()) + (view.authoritative() ? " (coordinator leader)" : "");
     }
 
-    /** The summary line on the rollout and the fault tolerance, which only the coordinator leader reports. */
+    /**
+     * Returns the one-line summary of a rolling update's progress and of how many failures the cluster can tolerate.
+     * Empty unless the status came from the leading coordinator.
+     */
     static Optional<String> summary(ClusterView view) {
         return Optional.of(view.summary().text())
                 .filter(text -> !text.isEmpty())
                 .map(ValuePreview::printable);
     }
 
-    /** The period that continuous backup can recover, in the form that {@code recover --at} takes. */
+    /**
+     * Formats the time range available for point-in-time recovery, with timestamps that {@code ashlar recover --at}
+     * accepts. Empty if continuous backup is off.
+     */
     static Optional<String> archive(ClusterView view, Instant now, Colors colors) {
         ArchiveStatus archive = view.archive();
         if (!archive.enabled()) {
@@ -130,7 +139,7 @@ public final class ClusterTables {
         return switch (StoreState.of(store.state())) {
             case LOST -> colors.state("lost");
             case DECOMMISSIONING -> text + ", " + colors.notice("decommissioning");
-            // A store also reports itself as draining while it stops.
+            // Omit "draining" for a stopping or stopped store: every shutdown drains, without an operator's request.
             case DRAINING ->
                 phase == Phase.STOPPING || phase == Phase.DOWN
                         ? text
@@ -143,7 +152,7 @@ public final class ClusterTables {
         return colors.state(Phase.of(coordinator.phase()).text(), coordinator.phaseReason());
     }
 
-    /** Returns a coordinator's name, or its address if the name is unknown, as in the reports of older stores. */
+    /** Returns a coordinator's name, or else its address, since stores of older releases do not report the name. */
     static String name(CoordinatorInfo coordinator) {
         return text(coordinator.name().isEmpty() ? coordinator.httpAddress() : coordinator.name());
     }
@@ -229,8 +238,9 @@ public final class ClusterTables {
     }
 
     /**
-     * Returns the text of the STATE column. It shows {@code down} as soon as the store's reported lifecycle phase is
-     * down, since the coordinators record that in their replicated state only seconds later.
+     * Returns a store's entry in the STATE column: normally the state that the coordinators have committed through
+     * Raft. That state stays {@code up} for seconds after a store stops, so the column shows {@code down} as soon as
+     * the store is observed to be down.
      */
     private static String stateWord(StoreInfo store) {
         boolean outdated = StoreState.of(store.state()) == StoreState.UP && Phase.of(store.phase()) == Phase.DOWN;

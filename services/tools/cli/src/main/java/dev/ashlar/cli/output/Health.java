@@ -7,8 +7,8 @@ import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.StoreInfo;
 
 /**
- * Determines a cluster's health from any server's response to {@code GET /v1/cluster}. Stores of older releases report
- * only problems of their own replicas, so this class adds a problem for each store that is listed as down.
+ * Determines a cluster's health from any server's response to {@code GET /v1/cluster}. A store of an older release
+ * judges health only by its own replicas, so this class also treats the cluster as degraded if any store is down.
  */
 public final class Health {
     private static final String OK = "ok";
@@ -20,7 +20,9 @@ public final class Health {
     }
 
     /**
-     * Returns the cluster status with a problem added for each store that is down, or is lost and still has replicas.
+     * Returns the cluster status with a message such as "store-1 is down" for each store that is down, or is
+     * permanently lost but still has replicas assigned. If a message had to be added, the health "ok" becomes
+     * "degraded".
      */
     static ClusterView complete(ClusterView view) {
         List<String> problems = new ArrayList<>(view.problems() == null ? List.of() : view.problems());

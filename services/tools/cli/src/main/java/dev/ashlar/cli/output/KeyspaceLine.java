@@ -6,7 +6,7 @@ import java.util.List;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.backup.UnfinishedRestore;
 
-/** Line of {@code ashlar status} about the keyspaces of etcd's API. */
+/** Formats what {@code ashlar status} says about keyspaces: their number, quota usage and unfinished restores. */
 public final class KeyspaceLine {
     private static final int NAMES_MAX = 10;
     private static final int PERCENT = 100;
@@ -46,8 +46,8 @@ public final class KeyspaceLine {
     }
 
     /**
-     * Describes keyspaces that have reached their quota, and keyspace declaration files that cannot be read. These
-     * problems fail {@code status --check} even if the cluster is healthy.
+     * Returns a message for each keyspace that has reached its storage quota, and for each keyspace configuration error
+     * that the server reports. Any such message makes {@code status --check} fail, even if the cluster is healthy.
      */
     public static List<String> problems(JsonValue list) {
         if (!list.has("keyspaces")) {
@@ -64,7 +64,10 @@ public final class KeyspaceLine {
         return problems;
     }
 
-    /** Describes the unfinished restores, which block every backup, with the commands that finish them. */
+    /**
+     * Returns a message for each unfinished restore, with the command that completes it. The cluster refuses full
+     * backups while a restore is unfinished.
+     */
     public static List<String> unfinishedRestores(JsonValue list) {
         boolean isOfCluster = list.path("keys_closed").asBoolean();
         List<String> restores = new ArrayList<>();

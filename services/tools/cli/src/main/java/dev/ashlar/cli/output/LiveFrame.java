@@ -17,10 +17,11 @@ import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.StoreLoad;
 
 /**
- * One frame of {@code ashlar status --watch}: the processes, the problems, the {@link TimelineChart} and the newest
- * events.
+ * One screen of {@code ashlar status --watch}: a table of the servers, current faults, a chart of recent activity, and
+ * the newest events.
  *
- * @param gist the frame's content without its metrics, for detecting significant changes
+ * @param gist the health and the servers' states without the ever-changing metrics. When output goes to a pipe, a
+ *     change of this text causes a new frame to be printed
  */
 public record LiveFrame(List<String> lines, String gist) {
     private static final int PROBLEMS_MAX = 6;
@@ -63,7 +64,7 @@ public record LiveFrame(List<String> lines, String gist) {
                         + processes.stream().map(row -> row.subList(0, 4)).toList());
     }
 
-    /** Returns the frame that is shown while no server responds. */
+    /** Returns the screen that {@code ashlar status --watch} shows while no server responds. */
     public static LiveFrame unreachable(String why, Instant now, ZoneId zone, Terminal terminal) {
         return new LiveFrame(
                 List.of(
@@ -146,7 +147,7 @@ public record LiveFrame(List<String> lines, String gist) {
         return lines;
     }
 
-    /** Wraps a long event onto a second line, since the terminal clips a frame's lines. */
+    /** Wraps a long event description onto a second line, since the live view turns the terminal's wrapping off. */
     private static Stream<String> wrapped(String line) {
         int blank = line.lastIndexOf(' ', EVENT_COLUMNS);
         return line.length() <= EVENT_COLUMNS

@@ -40,7 +40,7 @@ public final class Table {
         lines().forEach(out::println);
     }
 
-    /** Formats and removes the buffered rows, as {@link #print} does. */
+    /** Returns the buffered rows as aligned lines and clears the buffer. The header is included only once. */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         if (rows.size() == 1) {

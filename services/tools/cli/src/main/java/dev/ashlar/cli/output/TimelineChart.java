@@ -22,15 +22,19 @@ import dev.ashlar.common.cluster.Timeline.PhaseChange;
 import dev.ashlar.common.cluster.Timeline.Sample;
 
 /**
- * Draws a {@link Timeline} as text, with a row for each process and for each metric. Each column aggregates the fewest
- * samples with which the recorded period fits the chart's width. The chart is readable without colours.
+ * Draws the cluster's recent history as a text chart, with time on the horizontal axis and a row for each process and
+ * each metric. If there are more samples than columns, each column aggregates several. The chart is readable without
+ * colours.
  */
 final class TimelineChart {
     private static final int COLUMNS = 60;
     private static final String BARS = "▁▂▃▄▅▆▇█";
-    /** Characters that draw the row of a serving process, one for each software version in order of appearance. */
+    /** Line styles for the periods in which a process is serving. Each software version gets the next style. */
     private static final String VERSIONS = "─═━┅";
-    /** The phases in which a process gets a special mark, by priority: a column with several phases shows the first. */
+    /**
+     * The lifecycle phases of a process that have their own chart symbol, in order of priority. If a process passes
+     * through several during one column's time interval, the first in this list is drawn.
+     */
     private static final List<Phase> PHASES =
             List.of(Phase.DOWN, Phase.STARTING, Phase.CATCHING_UP, Phase.STOPPING, Phase.WAITING_TO_STOP);
 
@@ -42,7 +46,7 @@ final class TimelineChart {
     private final long columnMs;
     private final long fromMs;
     private final List<String> versions;
-    /** Phase changes by process name. Stores come before coordinators, as in the table. */
+    /** Lifecycle transitions by process name, in the order of the chart's rows: stores, then coordinators. */
     private final Map<String, List<PhaseChange>> lanes;
 
     /** Creates a chart. The timeline must have at least one sample. */

@@ -20,7 +20,7 @@ public final class ValuePreview {
         return shorten(whole(value));
     }
 
-    /** Formats a value like {@link #of}, but without shortening it to the width of a cell. */
+    /** Formats a value as escaped text, or as "(binary)", without shortening it to the width of a table cell. */
     public static String whole(byte[] value) {
         String text = text(value);
         return text == null ? "(binary)" : printable(text);
