@@ -59,7 +59,10 @@ public class AccessRoute {
         count("slowed", filter, AccessFilter::slowed);
     }
 
-    /** Checks the token of a long-running request again. See {@link AccessFilter#refusalNow}. */
+    /**
+     * Checks again that the bearer token of a long-running request, such as a watch, still authorizes it. Returns the
+     * error to send if it does not. See {@link AccessFilter#refusalNow}.
+     */
     public Optional<ApiException> refusalNow(HttpServerRequest request, String path) {
         return filter.refusalNow(request, path);
     }
@@ -68,12 +71,15 @@ public class AccessRoute {
         return admission.limits().of(Keyspaces.DEFAULT);
     }
 
-    /** Whether the token cached on a connection already authorizes a request. See {@link AccessFilter#passesAgain}. */
+    /**
+     * Whether a request can skip the access filter: authentication is off, or its connection has already authenticated
+     * with the same bearer token, which has the needed permission. See {@link AccessFilter#passesAgain}.
+     */
     public boolean passesAgain(Channel channel, Optional<String> authorization, Permission need) {
         return filter.passesAgain(channel, authorization, need);
     }
 
-    /** Throws unless the request's token has a permission now. See {@link AccessFilter#require}. */
+    /** Throws unless the request's bearer token has the given permission. See {@link AccessFilter#require}. */
     public void require(HttpServerRequest request, Permission need) {
         filter.require(request, need);
     }
@@ -99,7 +105,8 @@ public class AccessRoute {
         RuleTable.Builder rules = RuleTable.of(AccessRoute::key, AccessRoute::prefix);
         for (HttpCall call : HttpCall.values()) {
             String methods = String.join(" ", call.methods());
-            // Cut the path template after its first parameter, which in a rule matches the whole rest of the path.
+            // Cut the path template after its first parameter. In an authorization rule, a parameter such as {key}
+            // matches the whole rest of the path.
             String path = call.path().replaceFirst("}.*", "}");
             rules = switch (call.needs()) {
                 case READ_KEY -> rules.readKey(methods, path);
@@ -108,7 +115,8 @@ public class AccessRoute {
                 case WRITE_PREFIX -> rules.writeRange(methods, path);
                 case ANY_TOKEN -> rules.anyToken(methods, path);
                 case ADMIN -> rules.admin(methods, path);
-                // No rule is needed: the access filter always requires the peer token below /internal/.
+                // Endpoints for other nodes of the cluster need no authorization rule: for paths below /internal/, the
+                // access filter always requires the nodes' own token.
                 case PEER -> rules;
             };
         }

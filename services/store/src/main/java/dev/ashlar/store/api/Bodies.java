@@ -27,8 +27,8 @@ public class Bodies {
     }
 
     /**
-     * Reads a whole body of at most {@code bytesMax} bytes, and calls at most one of the two callbacks. Must be called
-     * on the event loop of the request.
+     * Reads a request body of at most {@code bytesMax} bytes. Passes the body to {@code whole} or an error to
+     * {@code refused}, unless the client disconnects first. Must be called on the event loop of the request.
      */
     public void read(HttpServerRequest request, int bytesMax, Consumer<byte[]> whole, Consumer<ApiException> refused) {
         reader.read(request, bytesMax, whole, refused);
@@ -46,7 +46,7 @@ public class Bodies {
         BodyReader.sendContinue(request);
     }
 
-    /** Sends an error response and discards the unread request body. A large body also closes the connection. */
+    /** Sends an error response and discards the unread request body. Closes the connection if that body is large. */
     public void refuse(HttpServerRequest request, ApiException problem) {
         reader.refuse(request, refused -> ProblemAnswer.send(request, refused), problem);
     }

@@ -49,7 +49,10 @@ public final class BodyReader {
     /** A body up to this size usually arrives in one chunk, so it needs no timer that detects a slow client. */
     private static final int SMALL_BYTES = 16 << 10;
 
-    /** A body is slow if fewer bytes than this arrive in {@link #PACE_MS}. */
+    /**
+     * An upload counts as slow if fewer bytes than this arrive in {@link #PACE_MS}. The memory that was reserved for
+     * the rest of its body is then released.
+     */
     private static final int PACE_BYTES = 64 << 10;
 
     private static final long PACE_MS = 500;
@@ -70,17 +73,23 @@ public final class BodyReader {
         this.valueBytesMax = valueBytesMax;
     }
 
-    /** Reads the value of a put. Calls exactly one of the two callbacks, or neither if the client disconnects first. */
+    /**
+     * Reads the request body of a put, which is the value to store. Passes the value to {@code whole} or an error to
+     * {@code refused}, unless the client disconnects first.
+     */
     public void read(HttpServerRequest request, Consumer<byte[]> whole, Consumer<ApiException> refused) {
         new Reading(request, valueBytesMax, "the value", VALUE_COPIES, whole, refused).start();
     }
 
-    /** Reads a request body of at most {@code bytesMax} bytes, and calls at most one of the two callbacks. */
+    /**
+     * Reads a request body of at most {@code bytesMax} bytes. Passes the body to {@code whole} or an error to
+     * {@code refused}, unless the client disconnects first.
+     */
     void read(HttpServerRequest request, int bytesMax, Consumer<byte[]> whole, Consumer<ApiException> refused) {
         new Reading(request, bytesMax, "the body", BODY_COPIES, whole, refused).start();
     }
 
-    /** Discards the unread request body, and passes the problem to {@code refused}. */
+    /** Discards the unread request body, and passes the error to the callback that sends the error response. */
     public void refuse(HttpServerRequest request, Consumer<ApiException> refused, ApiException problem) {
         ProblemAnswer.discardBody(vertx, request);
         refused.accept(problem);
@@ -203,12 +212,14 @@ public final class BodyReader {
         }
 
         /**
-         * Pauses the request until memory for the rest of its body is reserved. The pause does not count as a stall.
+         * Pauses the request until memory for the rest of its body is reserved. The server causes this pause, so the
+         * upload is not aborted as too slow in the meantime.
          */
         private void awaitRest() {
             memory.keep();
             if (length == 0) {
-                // While the request waits, the chunks received so far are charged to the budget for queued requests.
+                // Release the body's memory reservation. While the request waits for a larger one, the chunks received
+                // so far count against the separate memory budget for queued requests.
                 memory.resize(0);
             }
             await((long) copies * (length == 0 ? bytesMax : length) - memory.amount(), rest -> {

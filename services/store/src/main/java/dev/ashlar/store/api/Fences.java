@@ -13,8 +13,9 @@ import dev.ashlar.store.kv.command.FencingToken;
 import dev.ashlar.store.kv.row.Keys;
 
 /**
- * Parses and validates the header {@code Ashlar-Fencing}. The lock must be in the shard of the write, so that one log
- * orders both. With the lock in another shard, a new holder could acquire it between the check and the write (ADR 009).
+ * Parses and validates the header {@code Ashlar-Fencing}, which makes a write conditional on still holding a lock. The
+ * lock must be in the same shard as the written key, so that one Raft log orders the changes to both. Otherwise a new
+ * holder could acquire the lock between the check and the write (ADR 009).
  */
 public final class Fences {
     /** Prefix of a percent-encoded lock name (RFC 8187). Headers are ASCII, so other characters need this form. */
@@ -46,7 +47,7 @@ public final class Fences {
         return text.isEmpty() ? header : text;
     }
 
-    /** Throws {@code cross_shard} unless the lock is in the given shard. */
+    /** Throws {@code cross_shard} unless the fencing token's lock is in the same shard as the write it guards. */
     public static void check(FencingToken fence, int shard, int shards) {
         int lockShard = ShardHash.shardOf(fence.lock(), shards);
         if (lockShard != shard) {

@@ -27,11 +27,17 @@ public final class Headers {
     public static final CharSequence SHARD_TIME_MS = HttpHeaders.createOptimized("Ashlar-Shard-Time-Ms");
     /** Request header that names the store that forwarded the request. Such a request is not forwarded again. */
     public static final CharSequence FORWARDED = HttpHeaders.createOptimized("Ashlar-Forwarded");
-    /** Header of a 503 to a forwarded request that was not executed. Its value is the leader's address, if known. */
+    /**
+     * Response header by which a store tells a forwarding store that it is not the leader and did not execute the
+     * request. Sent with status 503. Its value is the leader's address, if known.
+     */
     public static final CharSequence NOT_LEADER = Forwarder.NOT_LEADER;
 
     public static final CharSequence IDEMPOTENCY_KEY = HttpHeaders.createOptimized("Idempotency-Key");
-    /** Request header with {@code name=token} of a lock. The write is applied only while that token holds the lock. */
+    /**
+     * Request header with a lock's name and fencing token, as {@code name=token}. The write is applied only if the lock
+     * is still held under that fencing token.
+     */
     public static final CharSequence FENCING = HttpHeaders.createOptimized("Ashlar-Fencing");
 
     public static final CharSequence LINEARIZABLE = HttpHeaders.createOptimized("linearizable");

@@ -22,7 +22,7 @@ public final class JsonText {
             .rootValueSeparator((SerializableString) null)
             .build();
 
-    /** Code that writes to a generator. */
+    /** Callback that writes JSON fields or values to a Jackson generator. */
     @FunctionalInterface
     public interface Content {
         void writeTo(JsonGenerator json) throws IOException;
@@ -30,7 +30,7 @@ public final class JsonText {
 
     private JsonText() {}
 
-    /** A response body: one object with these fields, and a line feed. */
+    /** Builds a response body: one JSON object with the given fields, followed by a line feed. */
     public static String object(Content fields) {
         StringBuilder out = new StringBuilder(128);
         appendObject(out, fields);

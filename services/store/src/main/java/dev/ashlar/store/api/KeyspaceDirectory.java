@@ -4,7 +4,10 @@ import io.vertx.core.Future;
 
 import dev.ashlar.etcd.call.Backend;
 
-/** Finds keyspaces by name. Both APIs use this directory, so a keyspace has one rate limit and one memory share. */
+/**
+ * Finds keyspaces by name. The HTTP and etcd APIs share this directory, so that requests through either API count
+ * against the same per-keyspace rate limit and memory budget.
+ */
 public interface KeyspaceDirectory {
     /**
      * A keyspace's numeric ID, and the backend that serves its requests at this store. The backend holds the keyspace's

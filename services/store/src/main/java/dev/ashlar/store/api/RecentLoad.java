@@ -43,7 +43,7 @@ public class RecentLoad {
         within[time].increment();
     }
 
-    /** Takes a sample, and returns the load since the oldest of the last ten samples. */
+    /** Samples the request counters, and returns the rates and latency over the last ten samples. */
     public synchronized StoreLoad now() {
         return at(System.nanoTime());
     }

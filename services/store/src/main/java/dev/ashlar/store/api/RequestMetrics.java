@@ -17,8 +17,9 @@ import io.micrometer.core.instrument.Timer;
 import dev.ashlar.access.call.Kind;
 
 /**
- * The counter and the latency histogram of requests of both APIs, by API, method and outcome. Each request counts once, at the
- * store that the client called. Recording takes no lock, and allocates only for the first request of a series. Thread-safe.
+ * Request counters and latency histograms for the HTTP and etcd APIs, labelled by API, method and outcome. Each request
+ * counts once, at the store that the client called. Recording takes no lock, and allocates only for the first request
+ * of a time series. Thread-safe.
  */
 @Singleton
 public class RequestMetrics {
@@ -34,7 +35,7 @@ public class RequestMetrics {
         ERROR,
         CANCELED;
 
-        /** The outcome of an HTTP status. */
+        /** Maps an HTTP status code to a value of the metric label {@code outcome}. */
         public static Outcome of(int status) {
             return switch (status) {
                 case 404 -> NOT_FOUND;
@@ -95,7 +96,10 @@ public class RequestMetrics {
         http[kind.ordinal()].record(Outcome.of(status), nanos, countsAsLoad);
     }
 
-    /** The meters of one method of one API. Most outcomes never occur, so a series appears with its first request. */
+    /**
+     * The request counters and latency timers of one API method, one of each per outcome. They are registered on first
+     * use, since most outcomes never occur.
+     */
     public final class MethodMeters {
         private final Tags tags;
         private final boolean reads;

@@ -31,7 +31,8 @@ import dev.ashlar.store.membership.Membership;
 @Singleton
 public class RouteSupport {
     /**
-     * Route order: after the route for single keys, and before Quarkus's handlers, which would read and limit bodies.
+     * Position of the API's routes in the Vert.x router: after the route for {@code /v1/kv/{key}}, and before Quarkus's
+     * own handlers, which would consume the request body and apply their own size limit.
      */
     public static final int ORDER = Integer.MIN_VALUE + 1_000;
 
@@ -109,7 +110,10 @@ public class RouteSupport {
         }
     }
 
-    /** The number of shards. Throws {@code no_leader} until this store has a shard map. */
+    /**
+     * Returns the number of shards. Throws the retryable error {@code no_leader} if this store has not received the
+     * shard map from the coordinators yet.
+     */
     public int shards(ClusterMap map) {
         if (map.shards() == 0) {
             throw new ApiException(ErrorCode.NO_LEADER, "this store has not been registered yet", 1_000);

@@ -20,7 +20,10 @@ import dev.ashlar.common.query.QueryString;
 public final class ShortRequests {
     private ShortRequests() {}
 
-    /** Whether a request of this admission class is short. The query and the content type may be null. */
+    /**
+     * Whether a request is expected to end soon, unlike a long poll or a stream, and so counts towards the concurrency
+     * limit. The query and the content type may be null.
+     */
     public static boolean isShort(AdmissionClass admission, HttpMethod method, String query, String contentType) {
         return switch (admission) {
             case SHORT -> true;
@@ -41,15 +44,15 @@ public final class ShortRequests {
     }
 
     /**
-     * Whether a request is expected to end soon, and its path names no keyspace. The query and the content type may be
-     * null.
+     * Whether a request is expected to end soon, unlike a long poll or a stream, and its URL path does not address a
+     * named keyspace. The query and the content type may be null.
      */
     static boolean isShortWithoutKeyspace(HttpMethod method, String path, String query, String contentType) {
         CallPath call = CallPath.nearest(path);
         return call.inKeyspace() != InKeyspace.ONLY && isShort(call.admission(), method, query, contentType);
     }
 
-    /** Whether the query asks for a long poll: its parameter {@code wait}, decoded as the route does, is above zero. */
+    /** Whether the query asks for a long poll, that is, its parameter {@code wait} is a duration above zero. */
     private static boolean waits(String query) {
         // Fast path: a query without "wait" and without percent-encoding cannot contain that parameter.
         if (query == null || (query.indexOf('%') < 0 && !query.contains("wait"))) {
@@ -59,7 +62,7 @@ public final class ShortRequests {
             String wait = QueryString.find(query, "wait");
             return !wait.isEmpty() && Durations.parseMs("parameter 'wait'", wait, 0, Limits.WAIT_MS_MAX) > 0;
         } catch (ApiException invalid) {
-            // An invalid query is no long poll: the route will refuse the request at once.
+            // Do not treat a request with an invalid query as a long poll: its route will refuse it at once.
             return false;
         }
     }

@@ -59,7 +59,10 @@ public class StoreAdmission {
                 this::forwardedKeyspace);
     }
 
-    /** Stores the apply times from the leader's report. A store without a replica cannot measure them itself. */
+    /**
+     * Records how much time the leader recently spent applying each keyspace's commands, which shows whether one
+     * keyspace delays others. A store without a replica of the keyspaces cannot measure these times itself.
+     */
     public void reported(KeyspaceReport report) {
         leaderApplyNanos = report.getKeyspacesList().stream()
                 .collect(Collectors.toMap(KeyspaceState::getNumber, KeyspaceState::getApplyNanos));

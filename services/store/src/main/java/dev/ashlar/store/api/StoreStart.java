@@ -57,8 +57,9 @@ public class StoreStart {
     }
 
     /**
-     * Throws a retryable 503 unless this store is sure that the cluster's data format is older than {@code format}.
-     * Call it before refusing a request for needing that format, since clients do not retry such a refusal.
+     * Throws a retryable 503 if the cluster may already have been upgraded to data format {@code format} without this
+     * store knowing, for example while the store starts. Call this before refusing a request because the cluster's
+     * format is too old, since clients do not retry that refusal.
      */
     public void confirmBelowFormat(int format) {
         if (!hasCaughtUp()) {

@@ -128,8 +128,8 @@ public class ClusterResource {
                 .forEach(
                         (shard, damage) -> problems.add("shard " + shard + ": the replica here is damaged: " + damage));
         if (current && map.problems().isPresent()) {
-            // Drop the coordinators' reports of shards without a leader: the local replicas have more current
-            // information.
+            // Include the coordinators' health messages, except "shard N has no leader". That message is computed
+            // below, using the more current state of this store's replicas.
             map.problems().orElse(List.of()).stream()
                     .filter(problem -> !problem.endsWith(NO_LEADER))
                     .forEach(problems::add);
@@ -169,7 +169,10 @@ public class ClusterResource {
                 map.warnings().filter(_ -> current).orElseGet(access.peers().senders()::warnings));
     }
 
-    /** The other stores' problems according to the shard map, used when no coordinator reports problems. */
+    /**
+     * Builds health messages from the cached shard map: which stores are down or lost their disk, and the alarms of
+     * other stores. This is the fallback for when this store has no current health report from the coordinators.
+     */
     static List<String> elsewhere(String self, List<StoreInfo> stores) {
         List<String> problems = new ArrayList<>();
         for (StoreInfo store : stores) {

@@ -36,7 +36,7 @@ final class Conditions {
         return of(Headers.list(request, HttpHeaders.IF_MATCH), Headers.list(request, HttpHeaders.IF_NONE_MATCH));
     }
 
-    /** Parses the values of both headers. A missing header is null. */
+    /** Parses the values of {@code If-Match} and {@code If-None-Match}. Pass null for a missing header. */
     static Conditions of(String ifMatch, String ifNoneMatch) {
         return ifMatch == null && ifNoneMatch == null
                 ? NONE
@@ -45,12 +45,15 @@ final class Conditions {
                         Optional.ofNullable(ifNoneMatch).map(text -> Tags.parse("If-None-Match", text)));
     }
 
-    /** Whether the conditions allow a write to a key at this revision. Revision 0 means that the key does not exist. */
+    /**
+     * Whether {@code If-Match} and {@code If-None-Match} allow a write to a key that is at the given revision. Revision
+     * 0 means that the key does not exist.
+     */
     boolean holdAt(long revision) {
         return isMatchedAt(revision) && noneMatch.stream().noneMatch(tags -> tags.have(revision, true));
     }
 
-    /** Whether {@code If-Match} lets a reader see a key at this revision. */
+    /** Whether {@code If-Match} is absent or matches the given revision of the key, which is the key's ETag. */
     boolean isMatchedAt(long revision) {
         return match.stream().allMatch(tags -> tags.have(revision, false));
     }
@@ -64,7 +67,10 @@ final class Conditions {
         return noneMatch.isPresent();
     }
 
-    /** Whether one {@link #precondition} expresses the conditions completely: a single ETag, or {@code *}. */
+    /**
+     * Whether the request's conditional headers translate into a single {@link #precondition} of a Raft command. That
+     * is so for no header, for {@code If-Match} with one ETag or {@code *}, and for {@code If-None-Match: *}.
+     */
     boolean areSimple() {
         return match.isEmpty()
                 ? noneMatch.stream().allMatch(Tags::any)
@@ -101,7 +107,10 @@ final class Conditions {
                 : Optional.empty();
     }
 
-    /** The value of one header: {@code *}, or those of its ETags that are revisions. */
+    /**
+     * A parsed {@code If-Match} or {@code If-None-Match} header: {@code *}, or the revisions that its ETags name. ETags
+     * that are not revision numbers are dropped, since they cannot match.
+     */
     private record Tags(boolean any, Set<Long> strong, Set<Long> weak) {
         boolean have(long revision, boolean weakly) {
             return revision != 0 && (any || strong.contains(revision) || (weakly && weak.contains(revision)));

@@ -98,7 +98,8 @@ public final class JsonFields {
     }
 
     /**
-     * The field {@code key} of a truncated or invalid JSON object, for an error message. Empty if it cannot be read.
+     * Extracts the field {@code key} from a truncated or invalid JSON object, so that an error message can name the
+     * key. Returns an empty string if the field cannot be read.
      */
     public static String keyIn(byte[] object) {
         try (JsonParser parser = JSON.createParser(object)) {
@@ -150,7 +151,7 @@ public final class JsonFields {
         return field.longValue();
     }
 
-    /** Whether a flag is present. A value other than {@code true} is refused. */
+    /** Whether the object has the named boolean field. Throws if the field has any value other than {@code true}. */
     public boolean isTrue(String name) {
         JsonNode field = node.get(name);
         if (field != null && !(field.isBoolean() && field.booleanValue())) {
@@ -159,7 +160,7 @@ public final class JsonFields {
         return field != null;
     }
 
-    /** A duration such as {@code 30s}, in milliseconds. */
+    /** Parses an optional duration field, such as {@code "30s"}, into milliseconds. */
     public long durationMs(String name, long minMs, long maxMs, long otherwise) {
         return textOrNothing(name)
                 .map(text -> Durations.parseMs("field '" + name + "' of " + where, text, minMs, maxMs))
@@ -206,13 +207,16 @@ public final class JsonFields {
         return objects;
     }
 
-    /** The name of the object in an error message: its position, and its key if it has one. */
+    /**
+     * Describes this JSON object for an error message: its position in the request, such as {@code items[3]}, and its
+     * field {@code key} if present.
+     */
     public String named() {
         JsonNode key = node.path("key");
         return key.isTextual() ? where + " with the key '" + key.textValue() + "'" : where;
     }
 
-    /** An {@code invalid_argument} error that names this object. */
+    /** Creates an {@code invalid_argument} error whose message says which JSON object of the request is invalid. */
     public ApiException refusal(String detail) {
         return bad(where + ": " + detail);
     }

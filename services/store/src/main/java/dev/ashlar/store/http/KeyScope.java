@@ -13,11 +13,11 @@ import dev.ashlar.store.kv.command.KeyspaceRef;
  * {@link KeyScopes} determines it for each request.
  *
  * @param name name of the keyspace
- * @param shards number of shards that have the keys. A keyspace is in shard 0 alone
+ * @param shards number of shards over which the keys are spread; 1 for a named keyspace, which lives in shard 0
  * @param backend serves etcd's API for the keyspace; empty when the path names no keyspace
  */
 public record KeyScope(String name, KeyspaceRef keyspace, int shards, Optional<Backend> backend) {
-    /** The keys of {@code /v1/kv}. */
+    /** Returns the scope of a request whose URL names no keyspace: the keys under {@code /v1/kv}, in all shards. */
     public static KeyScope ofKeyTables(int shards) {
         return new KeyScope(Keyspaces.DEFAULT_NAME, KeyspaceRef.KEY_TABLE, shards, Optional.empty());
     }

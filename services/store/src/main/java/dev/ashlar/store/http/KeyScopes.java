@@ -36,7 +36,7 @@ import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.membership.ClusterMap;
 
 /**
- * The step between the access filter and a route for keys, which gives the route its {@link KeyScope}. For a path below
+ * Determines which keyspace a request addresses ({@link KeyScope}), after the access filter has run. For a path below
  * {@code /v1/keyspaces/{name}}:
  *
  * <ol>
@@ -70,7 +70,10 @@ public class KeyScopes {
         this.access = access;
     }
 
-    /** Registers a route that refuses lock requests in a keyspace with an explanation, instead of a plain 404. */
+    /**
+     * Locks are not supported below {@code /v1/keyspaces/{name}}. Registers a route that tells the client so, instead
+     * of sending a plain 404.
+     */
     void register(@Observes Router router) {
         router.route().order(RouteSupport.ORDER).handler(routing -> {
             if (KeyspacePath.of(routing.request().path())
@@ -125,8 +128,8 @@ public class KeyScopes {
         start.requireFormat(
                 KeyTableStatus.FORMAT,
                 "the HTTP API reaches keyspaces once the upgrade is finalized. Nothing was changed; run `ashlar finalize`");
-        // While a store starts, a missing keyspace may still be created, so it is reported as a temporary error. Read
-        // this state before the lookup, since the startup may finish while the lookup is in flight.
+        // During startup, the keyspaces declared in the configuration may not exist yet, so a missing keyspace gets a
+        // retryable error. Check for startup before the lookup, since it may finish while the lookup is in flight.
         boolean mayBeCreated = start.awaitsKeyspaces();
         Future<KeyspaceDirectory.Entry> found = directory.find(named.get().keyspace());
         boolean waits = !found.isComplete();
@@ -135,8 +138,8 @@ public class KeyScopes {
         }
         found.onComplete(result -> calls.guarded(request, () -> {
             if (waits) {
-                // No body bytes are lost: Vert.x delivers them in a later task, after the route has set its body
-                // handlers or paused the request again.
+                // Resuming the request here loses none of its body: Vert.x delivers the bytes in a later task, after
+                // the route has set its body handlers or paused the request again.
                 request.resume();
             }
             if (result.failed()) {
@@ -159,8 +162,9 @@ public class KeyScopes {
     }
 
     /**
-     * Returns the reference to the keyspace with this number, for a request that has passed the access check. Not for
-     * the keys of {@code /v1/kv}.
+     * Returns the reference by which reads and commands address the keyspace with this numeric ID. If authentication is
+     * on, the reference marks the request as authenticated, so the request must have passed the access filter. For the
+     * keys of {@code /v1/kv}, use {@code KeyspaceRef.KEY_TABLE} instead.
      */
     public KeyspaceRef reference(int number) {
         return new KeyspaceRef(number, access.isOn());

@@ -197,7 +197,7 @@ public class KvRoute {
         writes.write(exchange, new KvCommand.Delete(exchange.key(), precondition), Optional.empty());
     }
 
-    /** The key in a path. Throws an {@link ApiException} when it is not valid. */
+    /** Extracts and percent-decodes the key of a URL path. Throws an {@link ApiException} if the key is invalid. */
     static String key(String path) {
         // Percent-encoding takes at most three characters for each byte of the key.
         if (path.length() - PREFIX.length() > 3 * Limits.KEY_BYTES_MAX) {

@@ -46,7 +46,8 @@ public class LeaderReads {
     }
 
     /**
-     * Responds with 200 and the query's result, or with 404.
+     * Runs a linearizable read on the shard's leader, and responds with 200 and the result, or with 404 if nothing was
+     * found.
      *
      * @param name the lock or key that is read
      * @param none the message of the 404
@@ -57,7 +58,7 @@ public class LeaderReads {
                         found -> respond(pending, replica, found), () -> pending.fail(ErrorCode.NOT_FOUND, none)));
     }
 
-    /** Responds with 200 and the query's result, or with the query's error. */
+    /** Runs an asynchronous read on the shard's leader, and responds with 200 and the result, or with the error. */
     public void read(HttpServerRequest request, String name, int shard, AsyncQuery query) {
         reads.read(exchange(request, name, shard), ReadOptions.PLAIN, (pending, options, replica) -> query.run(replica)
                 .whenComplete((found, failed) -> pending.onLoop(() -> {

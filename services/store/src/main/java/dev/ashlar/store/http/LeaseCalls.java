@@ -44,8 +44,9 @@ final class LeaseCalls {
     private final Caller caller;
 
     /**
-     * Prepares the etcd calls of one HTTP request. Throws {@code invalid_argument} for the keys of {@code /v1/kv}:
-     * their ETags are shard revisions, which the etcd transaction that implements a put with a lease cannot compare.
+     * Prepares the etcd lease calls of one HTTP request. Throws {@code invalid_argument} for the keys of
+     * {@code /v1/kv}, which cannot get leases over HTTP. A put with a lease runs as an etcd transaction, which could
+     * not check {@code If-Match} for these keys: their ETags come from a different counter than etcd's revisions.
      */
     LeaseCalls(HttpServerRequest request, KeyScope scope) {
         if (scope.keyspace().isKeyTable()) {
@@ -140,7 +141,8 @@ final class LeaseCalls {
                         ErrorCode.VALUE_TOO_LARGE,
                         "the value is too large for a put with a lease. Nothing was changed");
             case NO_SPACE -> noSpace(request);
-            // NOT_FINALIZED is temporary: this store has seen the upgrade finalized, so the leader soon will too.
+            // NOT_FINALIZED means that the leader does not know yet that the cluster's upgrade is complete. This store
+            // already knows, so the error is temporary and the client may retry.
             case NO_LEADER, NOT_FINALIZED -> Failure.expired(Replicas.KEYSPACES).httpError();
             case TIMEOUT ->
                 method == Method.LEASE_TIME_TO_LIVE
@@ -159,8 +161,8 @@ final class LeaseCalls {
     }
 
     /**
-     * Translates etcd's error "no space" into {@code keyspace_full} or {@code disk_full}. That error stands for both,
-     * so this store compares the keyspace's size with its quota.
+     * Translates etcd's error "no space", which means either an exceeded keyspace quota ({@code keyspace_full}) or a
+     * full disk ({@code disk_full}). Compares the keyspace's size with its quota to tell the two apart.
      */
     private ApiException noSpace(Message request) {
         StatusResponse status = backend.status();

@@ -36,7 +36,7 @@ import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.kv.row.Keys;
 import dev.ashlar.store.replica.Replicas;
 
-/** {@code /v1/keyspaces/{name}/leases}: grants, renews, reads and revokes the leases that etcd's API has in that keyspace. */
+/** {@code /v1/keyspaces/{name}/leases}: grants, renews, reads and revokes a keyspace's etcd leases over HTTP. */
 @Singleton
 public class LeaseRoute {
     private static final int BODY_BYTES_MAX = 1 << 10;

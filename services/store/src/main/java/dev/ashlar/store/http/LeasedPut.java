@@ -23,13 +23,13 @@ import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.Precondition;
 
 /**
- * A put that attaches its key to a lease. The commands of the HTTP API have no field for a lease, so the put is a transaction of
- * etcd's API, which has neither a content type nor an idempotency key.
+ * An HTTP put that attaches its key to a lease. The Raft commands of the HTTP API have no field for a lease, so this
+ * put runs as an etcd transaction. It therefore supports neither a content type nor an idempotency key.
  */
 record LeasedPut(LeaseCalls calls, long lease) {
     /**
-     * Parses the lease ID of a put. Throws an {@link ApiException} if the ID is invalid, or the put has an idempotency
-     * key or addresses the keys of {@code /v1/kv}.
+     * Parses the lease ID of a put. Throws an {@link ApiException} if the ID is invalid, or if the put cannot have a
+     * lease: leases are not supported together with an idempotency key, or for the keys of {@code /v1/kv}.
      */
     static LeasedPut of(HttpServerRequest request, KeyScope scope, String id) {
         LeaseCalls calls = new LeaseCalls(request, scope);
@@ -51,7 +51,10 @@ record LeasedPut(LeaseCalls calls, long lease) {
                 refused);
     }
 
-    /** Builds the etcd transaction for a put. Both branches first read the key's revision, which the response needs. */
+    /**
+     * Builds the etcd transaction for a put. Its success and failure branches both read the key first, so that the HTTP
+     * response can say whether the key existed, or which revision failed the precondition.
+     */
     private TxnRequest transaction(KvCommand.Put put) {
         ByteString key = ByteString.copyFromUtf8(put.key());
         RangeRequest.Builder read = RangeRequest.newBuilder().setKey(key).setKeysOnly(true);

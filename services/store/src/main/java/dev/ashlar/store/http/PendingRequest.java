@@ -77,8 +77,9 @@ final class PendingRequest extends Deadlines.Entry {
     }
 
     /**
-     * Whether another store forwarded the request, which must then not be forwarded again. The header counts only with
-     * a peer's token, or when tokens are turned off.
+     * Whether another store forwarded the request, which must then not be forwarded again. The header
+     * {@code Ashlar-Forwarded} is trusted only if the sender authenticated as a node of the cluster, or if
+     * authentication is off.
      */
     boolean isForwarded() {
         return request.headers().contains(Headers.FORWARDED) && AccessFilter.isPeer(request);
@@ -117,8 +118,8 @@ final class PendingRequest extends Deadlines.Entry {
     }
 
     /**
-     * Whether the request is a long poll that withholds a response with this status, because the key is unchanged. If
-     * so, this object sends no response, and a new one is created for the next read.
+     * Suspends a long poll if the given HTTP status (304 or 404) would only tell the client that the key is unchanged,
+     * and returns whether it did. This object then sends no response; the poll's next read uses a new instance.
      */
     boolean parks(int status) {
         if (responded || waiting.isEmpty() || !waiting.get().parks(status)) {
@@ -131,8 +132,9 @@ final class PendingRequest extends Deadlines.Entry {
     }
 
     /**
-     * Whether memory is available for a response with a value of this size. If not, the caller drops the value, and
-     * {@code again} runs once memory is reserved, unless the request is refused first.
+     * Reserves memory for a response with a value of this size, and returns true if the response can be sent now. On
+     * false, the caller must drop the value: {@code again} repeats the read once the memory is reserved, or the request
+     * gets an error if the wait for memory fails.
      */
     boolean hasRoomOrWaits(int valueBytes, Runnable again) {
         if (valueBytes <= Budget.UNRESERVED_BYTES || memory.isPresent() || method().equals(HttpMethod.HEAD)) {

@@ -40,11 +40,12 @@ import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * The fast path behind the {@link Shortcut}: a linearizable read from the local replica, without parameters and
- * conditions, of a key without a ttl.
+ * Fast path that serves simple GETs of one key without Vert.x's HTTP decoder and router; the Netty handler
+ * {@link Shortcut} calls it. It covers linearizable reads from the local replica that have no query parameters or
+ * conditional headers, for keys without a TTL.
  *
  * <p>A successful read gets the same bytes that {@link Reads} would send. Every other request falls back to the router,
- * so that errors have one source. Runs on event loops.
+ * so that error responses are built in one place. Runs on event loops.
  */
 @Singleton
 class PlainRequests implements Shortcut.FastPath {
@@ -129,7 +130,8 @@ class PlainRequests implements Shortcut.FastPath {
     }
 
     /**
-     * A read that holds a slot of the concurrency limit. It either responds or falls back to the router, exactly once.
+     * A fast-path read of one key, which counts towards the concurrency limit until it ends. It ends exactly once: by
+     * sending the response, or by handing the request to the regular Vert.x router.
      */
     private final class Get {
         private final Channel channel;
@@ -160,15 +162,15 @@ class PlainRequests implements Shortcut.FastPath {
         }
 
         /**
-         * A read's wait until the replica has applied the read index. The Raft engine or the deadline ends the wait,
-         * whichever comes first.
+         * Holds a linearizable read back until the local replica has applied its log up to the Raft read index, or
+         * until the request's deadline passes.
          */
         private final class Barrier extends Deadlines.Entry {
             private boolean isOver;
 
             /**
-             * Ends the wait and runs {@code next}. Does nothing if the wait has already ended. May be called from any
-             * thread.
+             * Ends the wait for the Raft read index, and runs {@code next} on the connection's event loop. Only the
+             * first call has an effect. May be called from any thread.
              */
             void end(Runnable next) {
                 channel.eventLoop().execute(() -> {
@@ -199,7 +201,8 @@ class PlainRequests implements Shortcut.FastPath {
         }
 
         /**
-         * Whether memory for the response is available. If not, the request falls back to the router and waits there.
+         * Whether the memory budget allows a response with this value now. If not, the request leaves the fast path for
+         * the regular route, which can wait for memory.
          */
         private boolean hasRoomFor(Item item) {
             int bytes = item.value().length;
@@ -236,7 +239,7 @@ class PlainRequests implements Shortcut.FastPath {
             return nowNanos - beganNanos;
         }
 
-        /** Runs a step at once in the Vert.x context of the connection, which timers need. */
+        /** Runs a task synchronously in the connection's Vert.x context, so that the task can set Vert.x timers. */
         private void inContext(Runnable step) {
             channel.pipeline()
                     .get(VertxHandler.class)

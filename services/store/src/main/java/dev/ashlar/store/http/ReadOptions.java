@@ -15,7 +15,10 @@ import dev.ashlar.common.query.QueryString;
  * @param waitMs how long to wait for a change, in milliseconds; 0 for no wait
  */
 record ReadOptions(boolean stale, long maxStalenessMs, Conditions conditions, long waitMs) {
-    /** Query flag that marks the reads of a backup restore. They are served while the restore blocks other clients. */
+    /**
+     * Query parameter that marks a read as coming from the tool that restores a backup. Such reads are served even
+     * while the restore blocks all other clients' access to the keys.
+     */
     static final String RESTORE = "restore";
 
     private static final Set<String> PARAMETERS = Set.of("consistency", "max_staleness", "wait", RESTORE);

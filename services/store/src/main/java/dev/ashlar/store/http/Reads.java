@@ -39,7 +39,7 @@ import dev.ashlar.store.replica.Replicas;
  *   <li>A leader with a valid lease serves a linearizable read at once, on the event loop.
  *   <li>A leader without a lease first confirms its leadership with a quorum (read index).
  *   <li>A voting follower gets the read index from the leader, and then reads locally. It forwards the read if that
- *       fails, or if the key has a ttl, since only the leader knows the shard's time.
+ *       fails, or if the key has a TTL, since only the leader has the clock against which keys expire.
  *   <li>Any other store forwards the read.
  *   <li>A stale read needs only a local voter that is fresh enough. Without a local voter it is forwarded, since a
  *       replica that is still catching up may lack old keys.
@@ -63,7 +63,10 @@ public class Reads {
         this.membership = membership;
     }
 
-    /** Responds from a replica that is fresh enough for the request. An {@code IOException} means a disk fault. */
+    /**
+     * Callback that reads from the local replica and sends the response, once the replica is known to be fresh enough
+     * for the request. An {@code IOException} means a disk fault.
+     */
     interface Source {
         void respond(PendingRequest exchange, ReadOptions options, Replica replica) throws IOException;
     }
@@ -98,8 +101,9 @@ public class Reads {
     }
 
     /**
-     * The protocol that takes reads to the leader. Each read is forwarded as the client's own HTTP request, since its
-     * response may be large. The result is the other store's response, or empty if this store has responded.
+     * Tells the {@code LeaderClient} how to execute a read locally or forward it to the leader. A read is forwarded as
+     * a copy of the client's HTTP request and is never batched, since its response may be large. The result is the
+     * other store's response, or empty if this store served the read itself.
      */
     private final class ReadProtocol implements Protocol<Read, Optional<Forwarded.Answered>> {
         @Override
@@ -138,7 +142,10 @@ public class Reads {
         }
     }
 
-    /** Tries a read on the local replica. The future says whether it was served; empty if no replica here can try. */
+    /**
+     * Tries to serve a read from the local replica, and returns a future that says whether it did. Returns empty if
+     * this store has no replica that is eligible to serve the read.
+     */
     private Optional<Future<Boolean>> serveHere(Read read) {
         Replica replica = replicas.of(read.exchange().shard());
         if (replica == null || (read.options().stale() && (!replica.votes() || replica.stopped()))) {
@@ -300,7 +307,10 @@ public class Reads {
         }
     }
 
-    /** The item's remaining time to live. A follower knows the shard's time only as of the last applied entry. */
+    /**
+     * Returns a key's remaining TTL in milliseconds. Expiry is measured on a clock that the shard's leader keeps, so a
+     * follower uses the timestamp of its last applied log entry as the current time.
+     */
     private static long leftMs(Item item, Replica replica) {
         long nowMs = replica.leads() ? replica.nowMs() : replica.kv().timeMs();
         return Math.max(0, item.expiresAtMs() - nowMs);

@@ -52,7 +52,10 @@ record RequestHead(
     enum NoHead implements Parsed {
         /** The head has not arrived completely. */
         INCOMPLETE,
-        /** Only a full parser can tell where the request ends, or whether the connection stays open. */
+        /**
+         * The request is malformed, too long for this parser, or uses a feature such as chunked encoding or
+         * {@code Connection: close}. It must be left to Netty's full HTTP decoder.
+         */
         UNUSUAL
     }
 
@@ -185,7 +188,7 @@ record RequestHead(
             return name > from && port >= 0 && port <= 0xffff;
         }
 
-        /** Parses a decimal number. Returns -1 if the bytes are not one. */
+        /** Parses a range of the input as a decimal number of one to nine digits. Returns -1 for anything else. */
         private int number(int from, int end) {
             int number = end == from || end - from > LENGTH_DIGITS_MAX ? -1 : 0;
             for (int i = from; i < end && number >= 0; i++) {

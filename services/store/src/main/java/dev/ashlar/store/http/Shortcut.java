@@ -29,18 +29,21 @@ import io.netty.handler.timeout.IdleStateHandler;
  * <p>Confined to the event loop of its connection.
  */
 final class Shortcut extends ChannelInboundHandlerAdapter {
-    /** Names of Vert.x's handlers. */
+    /** Names under which Vert.x registers its handlers in the Netty pipeline. */
     private static final String DECODER = "httpDecoder";
 
     private static final String ENCODER = "httpEncoder";
     private static final String IDLE = "idle";
 
-    /** A handler that may serve a request without the decoder. */
+    /** Serves simple requests directly, bypassing Netty's HTTP decoder and the Vert.x router. */
     interface FastPath {
         /** Whether the fast path may be able to serve a request, so that {@link #take} should be called. */
         boolean wants(RequestHead head);
 
-        /** Serves a request. Calls exactly one method of the reply on the event loop, at once or later. */
+        /**
+         * Tries to serve a request on the fast path. Must call either {@code reply.respond} or {@code reply.fallBack}
+         * exactly once, on the event loop, and may do so asynchronously.
+         */
         void take(Channel channel, RequestHead head, Reply reply);
     }
 
@@ -48,14 +51,20 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
     interface Reply {
         void respond(CharSequence head, byte[] body);
 
-        /** Passes the request to the decoder and the router. The fast path has changed nothing. */
+        /**
+         * Hands a request that the fast path cannot serve to the regular HTTP decoder and router. This is safe because
+         * the fast path has changed no data.
+         */
         void fallBack();
     }
 
     private final FastPath fastPath;
     private final Runnable requestRead;
     private ChannelHandlerContext context;
-    /** Received bytes that the decoder has not seen. They begin with a request, unless {@link #bodyLeft} is above 0. */
+    /**
+     * Received bytes that have not been passed to the HTTP decoder. They start at a request boundary, unless part of
+     * the current request is still to be passed on ({@link #bodyLeft} is above 0).
+     */
     private ByteBuf unread = Unpooled.EMPTY_BUFFER;
     /** Bytes of the present request that are still to be handed to the decoder. */
     private long bodyLeft;
@@ -71,7 +80,7 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Adds a shortcut to a connection before its first byte is read.
+     * Installs this fast-path handler in a connection's Netty pipeline, before the first byte is read.
      *
      * @param first the first handler of the pipeline, which the TLS handler may follow
      * @param requestRead called for each request that the decoder does not see
@@ -101,7 +110,11 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
         proceed();
     }
 
-    /** Adds this handler's helpers to the Netty pipeline. Returns false if the pipeline lacks the HTTP/1.1 codec. */
+    /**
+     * Prepares the Netty pipeline for the fast path: adds a handler that detects the end of each response, and moves
+     * the idle timeout ahead of this handler so that it sees fast-path traffic. Returns false if the pipeline lacks the
+     * HTTP/1.1 codec.
+     */
     private boolean begin(ChannelHandlerContext own) {
         ChannelPipeline pipeline = own.pipeline();
         if (pipeline.get(DECODER) == null || pipeline.get(ENCODER) == null) {

@@ -15,12 +15,12 @@ import io.vertx.core.Vertx;
  * <p>Runs on the event loop of the request.
  */
 final class WaitingRead {
-    /** Performs one read of the key. */
+    /** Reads the key that a long poll is waiting on. A poll may read its key several times. */
     interface Reader {
         void read(PendingRequest exchange);
     }
 
-    /** Source of the changes of the key. */
+    /** Notifies a long poll when the key that it is waiting on changes. */
     interface Changes {
         /**
          * Subscribes to the key. Runs {@code ready} once no later change can be missed, {@code changed} after each
@@ -62,12 +62,15 @@ final class WaitingRead {
         first.waits(waiting);
         waiting.stopListening = changes.listen(() -> once.read(first), waiting::changed, waiting::timeIsOver);
         waiting.timer = vertx.setTimer(options.waitMs(), over -> waiting.timeIsOver());
-        // Use the close handler, which reports only disconnects: Vert.x allows one end handler per response, and
-        // admission control has taken it. When a response is sent, PendingRequest.claim ends the long poll.
+        // End the long poll if the client disconnects; PendingRequest.claim ends it when a response is sent. An end
+        // handler would cover both cases, but Vert.x allows only one per response, and admission control uses it.
         first.request().response().closeHandler(gone -> waiting.close());
     }
 
-    /** Whether a response with this status is withheld until the key changes. */
+    /**
+     * Suspends the long poll until the key changes or the wait times out, if a response with this HTTP status would
+     * tell the client nothing new. Returns true if so; the caller must then not send the response.
+     */
     boolean parks(int status) {
         boolean nothingNew =
                 status == 304 || (status == 404 && !options.conditions().hasNoneMatch());

@@ -104,7 +104,7 @@ final class BatchItem {
         });
     }
 
-    /** Lines of the response to a streamed batch. */
+    /** Formats the results of a streamed batch as NDJSON, one line per write. */
     static String lines(List<Result> results) {
         StringBuilder out = new StringBuilder();
         JsonText.append(out, json -> {

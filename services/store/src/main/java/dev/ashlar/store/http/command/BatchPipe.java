@@ -110,7 +110,7 @@ final class BatchPipe {
         order.clear();
     }
 
-    /** Adds the error of an invalid item to the results, in its position. */
+    /** Records the error of a batch item that was refused. The error is emitted after all earlier items' results. */
     void refused(Origin origin, ApiException problem) {
         Entry entry = new Entry(origin, 0, Optional.empty());
         entry.outcome = new Outcome.Failed(problem);
@@ -127,7 +127,10 @@ final class BatchPipe {
         lanes.computeIfAbsent(shard, Lane::new).waiting.addLast(entry);
     }
 
-    /** Submits the queued writes. Call after the last available write, since writes sent together share a log entry. */
+    /**
+     * Submits the queued writes. Queue all available writes before calling this, so that the writes to a shard can
+     * share one Raft log entry.
+     */
     void send() {
         lanes.values().forEach(this::send);
     }

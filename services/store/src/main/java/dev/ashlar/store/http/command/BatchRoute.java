@@ -55,7 +55,10 @@ import dev.ashlar.store.replica.Replicas;
 @Singleton
 public class BatchRoute {
     private static final int STREAMS_MAX = 32;
-    /** Longest line: the largest value in base64, a fully escaped key, and the field names. */
+    /**
+     * Size limit for one line of an NDJSON batch. It fits the largest value in base64, the longest key with every
+     * character escaped, and the field names.
+     */
     private static final int LINE_BYTES_MAX = Limits.VALUE_BYTES_MAX / 3 * 4 + 6 * Limits.KEY_BYTES_MAX + 2_048;
 
     private final KeyScopes scopes;
@@ -143,7 +146,8 @@ public class BatchRoute {
     }
 
     /**
-     * Passes an item to the pipe, or refuses that item alone: the Java client batches the puts of unrelated callers.
+     * Authorizes and validates one write of a batch, and queues it for submission. A refusal fails only that write and
+     * not the batch, since the Java client combines the puts of unrelated callers in one batch.
      *
      * @param isFirst whether this is the first item, which the rate limit has already counted with the request
      * @param isLimited whether the {@link ValueLimit} applies
@@ -303,14 +307,15 @@ public class BatchRoute {
         }
 
         /**
-         * Pauses or resumes the request body, depending on the writes in flight, free memory and the client's reading.
+         * Pauses reading the request body while too many writes are in flight, the memory budget is exhausted, or the
+         * client is not consuming the response. Resumes reading otherwise.
          */
         private void applyBackpressure() {
             if (over || ended) {
                 return;
             }
-            // Writes that were already read count against the memory budget even if it is full. If no memory is left
-            // for another line, reading pauses until those writes have completed.
+            // The batch's pending writes are already in memory, so count them against the memory budget even if they
+            // exceed it. If the budget cannot fit another NDJSON line, pause the request body while writes are pending.
             memory.resize(2 * pipe.bytes());
             boolean hasRoom = pipe.isEmpty() || account.hasRoom(Resource.REQUEST_BYTES, LINE_BYTES_MAX);
             if (response.writeQueueFull()) {

@@ -158,8 +158,8 @@ public class LockRoute {
         private Optional<Listener> listener = Optional.empty();
 
         /**
-         * The error of an attempt with an unknown outcome, which may have acquired the lock. Cleared when a later
-         * attempt finds another owner.
+         * The timeout error of an earlier attempt to acquire the lock, which may in fact have succeeded. It is reported
+         * instead of later errors, unless a later attempt finds that another owner holds the lock.
          */
         private Optional<ApiException> unknown = Optional.empty();
 

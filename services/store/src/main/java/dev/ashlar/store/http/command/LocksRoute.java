@@ -22,7 +22,7 @@ import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.membership.ClusterMap;
 
-/** {@code GET /v1/locks}: the locks that are held, of all shards, in the order of their names. */
+/** {@code GET /v1/locks}: lists the currently held locks of all shards, sorted by name. */
 @Singleton
 public class LocksRoute {
     private static final CallPath PATH = CallPath.of(HttpCall.LIST_LOCKS);

@@ -8,10 +8,10 @@ import dev.ashlar.store.kv.command.KvResult;
 
 /** The outcome of a submitted command. */
 public sealed interface Outcome {
-    /** The command was applied. Its result may say that it changed nothing. */
+    /** The shard executed the command. It may still have changed nothing, for example if a precondition failed. */
     record Applied(KvResult result) implements Outcome {}
 
-    /** The command was not applied, or, with the code {@code timeout}, its outcome is unknown. */
+    /** The command failed and was not applied. The exception is the error {@code timeout}: it may have been applied. */
     record Failed(ApiException problem) implements Outcome {}
 
     static Outcome of(Result<KvResult> result) {

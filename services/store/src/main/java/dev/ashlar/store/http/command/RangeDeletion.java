@@ -27,7 +27,7 @@ import dev.ashlar.store.http.KeyScopes;
  *
  * <ol>
  *   <li>All shards delete concurrently and independently. Only the deletions of one log entry are atomic.
- *   <li>An entry examines a limited number of keys, so that a large range does not stall its shard. Further entries
+ *   <li>A log entry examines a limited number of keys, so that a large range does not stall its shard. Further entries
  *       delete the rest, and spare keys that were written after the first entry.
  * </ol>
  *
@@ -99,8 +99,8 @@ public class RangeDeletion {
 
         @Override
         public void failed(int shard, ApiException problem) {
-            // After these two errors, some keys may have been deleted, so the audit log records the request. Any other
-            // error means that nothing was changed.
+            // After TIMEOUT or INVALID_ARGUMENT, part of the range may have been deleted, so record the request in the
+            // audit log. Any other error means that nothing was changed.
             if (problem.code() == ErrorCode.TIMEOUT || problem.code() == ErrorCode.INVALID_ARGUMENT) {
                 audit.rangePerhapsDeleted(actor, keyspace, range);
             }

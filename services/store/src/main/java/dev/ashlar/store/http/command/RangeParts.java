@@ -20,8 +20,9 @@ import dev.ashlar.store.kv.command.KvResult;
  *       repeated request gets the original result of each finished part, and deletes the rest. In the shards that the
  *       first attempt reached, keys written since then are spared (S4).
  *   <li>If a shard fails, the others continue. The shard's error is the response only if no shard changed anything,
- *       because such errors promise that. Otherwise the error is {@code timeout}, and the request may be repeated. The
- *       exception is an idempotency key that was used for another request, which no retry can fix.
+ *       because clients take such an error to mean that nothing was deleted. Otherwise the error is {@code timeout},
+ *       and the request may be repeated. The exception is an idempotency key that was used for another request, which
+ *       no retry can fix.
  * </ol>
  *
  * <p>Confined to one event loop.
@@ -33,9 +34,13 @@ final class RangeParts {
         void to(int shard, CommandCall call, Consumer<Outcome> done);
     }
 
-    /** Receives the combined outcome. Exactly one method is called. */
+    /** Receives the outcome of a range deletion once all shards have finished. Exactly one method is called. */
     interface Listener {
-        /** @param atomic whether each shard needed only one part */
+        /**
+         * Reports that the whole key range was deleted.
+         *
+         * @param atomic whether each shard deleted its keys in a single Raft command
+         */
         void deleted(long keys, boolean atomic);
 
         void failed(int shard, ApiException problem);
@@ -117,7 +122,10 @@ final class RangeParts {
         over();
     }
 
-    /** Ranks the shards' errors. The highest one is reported, since it decides whether the client may retry. */
+    /**
+     * Ranks an error by severity: not retryable, then unknown outcome, then all others. If several shards fail, the
+     * client gets the most severe error, since that one decides whether it may retry.
+     */
     private static int weight(ApiException failure) {
         return switch (failure.code()) {
             case INVALID_ARGUMENT -> NOT_RETRYABLE;
@@ -145,7 +153,7 @@ final class RangeParts {
                 again ? ErrorCode.TIMEOUT : cause.code(),
                 "the range may be deleted in part: " + deleted + " of its keys are gone for certain. "
                         + (again ? "The same request again deletes the rest. " : "") + "Shard " + problemShard
-                        // "Nothing was changed" holds for that shard, but not for the whole range.
+                        // Remove "Nothing was changed" from the shard's error: other keys of the range may be deleted.
                         + " said: " + cause.getMessage().replace(". Nothing was changed", ""),
                 cause.retryAfterMs());
     }

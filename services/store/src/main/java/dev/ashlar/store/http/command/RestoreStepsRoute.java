@@ -83,7 +83,8 @@ public class RestoreStepsRoute {
                 json.writeNumberField("revision", revision);
             }));
         };
-        // Submit to shard 0 first: it holds the keyspaces and may refuse the command, and no shard has changed then.
+        // Submit to shard 0 before the other shards. Shard 0 holds the keyspaces and may refuse the command; this order
+        // ensures that such a refusal leaves all shards unchanged.
         submit(request, 1, closing, shards == 1 ? respond : _ -> submit(request, shards, closing, respond));
     }
 

@@ -20,15 +20,17 @@ import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.kv.command.TxnOp;
 
 /**
- * Enforces {@code ASHLAR_VALUE_BYTES_MAX} on transactions and batches; a single put is checked while its body is read.
- * The store that receives a request checks it before proposing, so replicas with different settings apply the same log.
+ * Enforces the value size limit, {@code ASHLAR_VALUE_BYTES_MAX}, on transactions and batches; a single put is checked
+ * while its body is read. The check runs before a command enters the Raft log and not when it is applied, so replicas
+ * that are configured with different limits cannot diverge.
  */
 @Singleton
 class ValueLimit {
     /**
-     * The first bytes of every batch that a backup restore sends ({@code KeyWriter}). They are the only way to
-     * recognize release 0.5.0 restoring a key prefix. That restore omits the query flag {@code restore=true}, since the
-     * flag would let it write while another restore blocks clients' access to the keys.
+     * The first bytes of every batch request that the restore tool sends ({@code KeyWriter}). Restores are exempt from
+     * the value size limit, and are normally recognized by {@code ?restore=true}. Release 0.5.0 omits that parameter
+     * when it restores only a key prefix, since it would let the writes through while another restore blocks access to
+     * the keys. Only these bytes identify such a request.
      */
     private static final byte[] RESTORE_BODY = "{\"items\":[{\"value\":\"".getBytes(StandardCharsets.US_ASCII);
 
@@ -41,7 +43,10 @@ class ValueLimit {
         this.access = access;
     }
 
-    /** Throws an {@link ApiException} if the command puts a value beyond the limit. Compared values may be larger. */
+    /**
+     * Throws an {@link ApiException} if the command writes a value above the size limit. The limit does not apply to
+     * the values in a transaction's comparisons.
+     */
     void check(KvCommand command) {
         if (command instanceof KvCommand.Put put && put.value().length > bytesMax) {
             throw new ApiException(

@@ -39,7 +39,8 @@ public class KeyHistoryRoute {
     private final ScanThreads threads;
 
     /**
-     * Allows one history read at a time, since each scans all events of its shard on the threads that lists also use.
+     * Limits this store to one history request at a time. Each request scans its shard's whole change history, and
+     * occupies a thread of the pool that also serves key listings.
      */
     private final AtomicBoolean reading = new AtomicBoolean();
 

@@ -9,9 +9,9 @@ import java.util.List;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * The response body for one page of a list, which is encoded piece by piece while it is sent. A large value becomes
- * base64 only when its piece is due. So a large page is never in memory twice, and the event loop does little work at a
- * time. Not thread-safe.
+ * The response body for one page of a key listing, produced in chunks while it is sent. A large value is base64-encoded
+ * only when its chunk is sent. So a large page is never in memory twice, and the event loop does little work at a time.
+ * Not thread-safe.
  */
 final class PageText {
     static final int PIECE_BYTES = 64 << 10;
@@ -23,12 +23,12 @@ final class PageText {
     private static final int OWN_PART_BYTES_MIN = 1 << 10;
 
     /**
-     * Length at which the buffered text is moved into a part of the body. Small arrays are cheaper: a native executable
-     * maps new memory for each array above 128 KiB.
+     * Number of buffered characters at which the text is encoded into a byte array and the buffer is cleared. This
+     * keeps arrays small: a GraalVM native executable maps new memory for each array above 128 KiB.
      */
     private static final int TEXT_CHARS_MAX = 16 << 10;
 
-    /** Bytes that are sent unchanged, or a value that is sent as base64. */
+    /** A segment of the response body: bytes to send unchanged, or a stored value to base64-encode when sent. */
     @SuppressWarnings("ArrayRecordComponent") // Parts are never compared.
     private record Part(byte[] bytes, boolean base64) {
         int length() {
@@ -41,7 +41,7 @@ final class PageText {
     private int part;
     private int at;
 
-    /** A page that is already encoded. */
+    /** Wraps an already serialized page of scan results, so that it can be sent in chunks. */
     static PageText of(byte[] bytes) {
         PageText page = new PageText();
         page.parts.add(new Part(bytes, false));
@@ -54,8 +54,8 @@ final class PageText {
     }
 
     /**
-     * Moves the buffered text into a part of the body if it is long. Must be called after each item, where no surrogate
-     * pair can be split.
+     * Encodes the buffered text as UTF-8 and clears the buffer, if it has reached its size threshold. Must be called
+     * after each listed key, since encoding at that boundary cannot split a surrogate pair.
      */
     void endItem() {
         if (text.length() >= TEXT_CHARS_MAX) {
@@ -95,7 +95,10 @@ final class PageText {
         return part < parts.size();
     }
 
-    /** The next piece to send. Every piece but the last has about {@link #PIECE_BYTES}, and never more. */
+    /**
+     * Returns the next chunk of the response body, of at most {@link #PIECE_BYTES} bytes. All chunks but the last are
+     * close to that size.
+     */
     Buffer next() {
         Buffer piece = Buffer.buffer(PIECE_BYTES);
         while (hasNext()) {

@@ -24,7 +24,7 @@ final class PageWriter {
     private final long stalledMs;
     private final Context context;
 
-    /** @param stalledMs how long the client may read nothing, in milliseconds */
+    /** @param stalledMs milliseconds after which a client that has stopped reading is disconnected */
     PageWriter(Vertx vertx, HttpServerRequest request, long stalledMs) {
         this.vertx = vertx;
         this.request = request;
@@ -33,8 +33,8 @@ final class PageWriter {
     }
 
     /**
-     * Writes a non-empty page. The previous page must be complete. {@code taken} runs after the last piece is written,
-     * but not if the client disconnects.
+     * Sends a non-empty page of scan results to the client in chunks. The previous page must have been sent completely.
+     * {@code taken} runs after the last chunk is written, but not if the client disconnects.
      */
     void write(PageText page, Runnable taken) {
         long timer = vertx.setTimer(stalledMs, late -> Connections.cut(request));

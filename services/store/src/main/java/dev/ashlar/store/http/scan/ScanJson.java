@@ -11,11 +11,15 @@ import dev.ashlar.store.kv.KeyHistory;
 import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.kv.scan.ScanPage;
 
-/** Writes the responses of lists and histories as JSON. Pure. */
+/** Writes the JSON responses for key listings and for the change history of keys. Has no side effects. */
 final class ScanJson {
     private ScanJson() {}
 
-    /** @param nowMs the current time on the clock by which the items expire */
+    /**
+     * Formats one page of a key listing as a JSON response body.
+     *
+     * @param nowMs the current time, on the same clock as the keys' expiry times; used to compute their remaining TTLs
+     */
     static PageText page(ScanPage found, Optional<String> cursor, boolean keysOnly, long nowMs) {
         PageText page = new PageText();
         JsonText.appendObject(page.text(), json -> {
@@ -49,7 +53,7 @@ final class ScanJson {
         json.writeStartObject();
         json.writeStringField("key", item.key());
         if (!keysOnly) {
-            // The value bypasses the generator, since the page encodes a large value only while it is sent.
+            // Bypass Jackson for the value, so that PageText can defer base64-encoding a large value until it is sent.
             json.writeFieldName("value");
             json.writeRawValue("\"");
             json.flush();

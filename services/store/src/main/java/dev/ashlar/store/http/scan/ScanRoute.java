@@ -66,7 +66,7 @@ import dev.ashlar.store.replica.Replicas;
  */
 @Singleton
 public class ScanRoute {
-    /** Copies of a page in memory: its items and its JSON text. */
+    /** Factor for memory reservations: a page of scan results is in memory twice, as objects and as JSON text. */
     private static final int PAGE_COPIES = 2;
 
     private static final long RETRY_MS = 200;
@@ -141,7 +141,7 @@ public class ScanRoute {
         }
     }
 
-    /** Reserves the memory of the largest page that a scan can have. */
+    /** Reserves enough of the memory budget for the largest page of results that this scan can return. */
     private static Future<Reservation> reservePage(HttpServerRequest request, ScanRequest scan, long pageBytesMax) {
         long itemBytes = 2L * Limits.KEY_BYTES_MAX + (scan.keysOnly() ? 0 : Limits.VALUE_BYTES_MAX);
         return MemoryWait.reserve(
@@ -255,14 +255,14 @@ public class ScanRoute {
                 : new ApiException(ErrorCode.INTERNAL, "the scan failed: " + cause.getMessage());
     }
 
-    /** One list request of a client. Confined to the event loop of its connection. */
+    /** The state of one client request that lists keys. Confined to the event loop of its connection. */
     private final class Listing {
         private final HttpServerRequest request;
         private final HttpServerResponse response;
         private final KeyScope scope;
         private final Context context;
         private final PageWriter writer;
-        /** The memory of the page that is being sent. */
+        /** The memory reservation for the page of scan results that is being sent to the client. */
         private Optional<Reservation> sending = Optional.empty();
 
         private boolean over;
@@ -315,7 +315,8 @@ public class ScanRoute {
         }
 
         /**
-         * Ends a stream whose token was revoked: sends an error line, and closes the connection before the last chunk.
+         * Aborts a streamed listing whose bearer token is no longer authorized. Sends an error line, and closes the
+         * connection without HTTP's terminating chunk, so that the client sees that the listing is incomplete.
          */
         private void refuse(ApiException refused) {
             response.write(JsonText.object(
@@ -324,7 +325,10 @@ public class ScanRoute {
             over();
         }
 
-        /** Reserves memory, reads a merged page, and encodes it on the scan threads. */
+        /**
+         * Reserves memory for one page of results, reads and merges the keys of all shards, and encodes the page on the
+         * scan thread pool.
+         */
         private void merged(
                 ScanRequest scan,
                 long leaderWaitMs,
@@ -337,8 +341,8 @@ public class ScanRoute {
             reservePage(request, scan, Limits.SCAN_PAGE_BYTES_MAX)
                     .onSuccess(memory -> read(scan, leaderWaitMs, text, then, memory))
                     .onFailure(late -> {
-                        // No memory became free in time. If the status is already sent, keep waiting: aborting the
-                        // stream would look like a server fault to the client.
+                        // The wait for memory for the next page failed. If the response has already begun, wait again:
+                        // aborting the stream would look like a server fault to the client.
                         if (response.headWritten()) {
                             merged(scan, leaderWaitMs, text, then);
                         } else if (!over) {
@@ -389,7 +393,8 @@ public class ScanRoute {
 
         private void fail(Throwable failed) {
             if (response.headWritten()) {
-                // The status is already sent, so only a body without its last chunk can signal the failure.
+                // Status 200 is already sent, so signal the failure by closing the connection in the middle of the
+                // chunked response.
                 request.connection().close();
             } else {
                 response.setChunked(false);

@@ -19,8 +19,8 @@ import dev.ashlar.store.kv.scan.ScanRequest;
 import dev.ashlar.store.replica.Replica;
 
 /**
- * Thread pool with a bounded queue that reads pages of local replicas, and encodes and decodes pages. It uses platform
- * threads, since RocksDB's native calls would pin virtual threads.
+ * Thread pool with a bounded queue that runs key range scans on local replicas, and encodes and decodes their results.
+ * It uses platform threads, since RocksDB's native calls would pin virtual threads.
  */
 @Singleton
 public class ScanThreads {

@@ -37,15 +37,22 @@ import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * Reads a linearizable page of any shard: from a local voter, or else from the leader. The page is limited to the
- * shard's share of a merged page. Must be called on an event loop.
+ * Reads one page of a linearizable key scan from one shard: from this store's voting replica if possible, and otherwise
+ * from the shard's leader. The pages of all shards are merged into one response, so the shards divide its size limit
+ * among them. Must be called on an event loop.
  */
 @Singleton
 public class ShardPages {
-    /** Media type of a binary page ({@link KvFrames#page}). Earlier releases ignore it, and respond with JSON. */
+    /**
+     * Media type by which a store asks another for scan results in binary form ({@link KvFrames#page}). Stores of
+     * earlier releases ignore it, and respond with JSON.
+     */
     static final String FRAMES = "application/vnd.ashlar.page";
 
-    /** Errors by which a keyspace refuses a list. */
+    /**
+     * Errors with which the leader refuses to list a keyspace's keys because the keyspace is being restored, requires
+     * an etcd login, or was deleted. They are passed on to the client instead of being retried.
+     */
     private static final List<ErrorCode> CLOSED = List.of(ErrorCode.RESTORING, ErrorCode.FORBIDDEN, ErrorCode.CONFLICT);
 
     private final Vertx vertx;
@@ -127,8 +134,8 @@ public class ShardPages {
     }
 
     /**
-     * Reads from a follower, and falls back to the leader if that fails or an item has a ttl. Only the leader knows the
-     * shard's time.
+     * Reads a page of keys from the local follower replica. Asks the leader instead if that read fails or a key has a
+     * TTL, since only the leader has the clock against which keys expire.
      */
     private CompletableFuture<ScanPage> ofFollower(
             Replica replica, KeyspaceRef keyspace, ScanRequest request, Context loop) {
@@ -158,16 +165,19 @@ public class ShardPages {
                 : CompletableFuture.failedFuture(LeaderWait.noLeader(shard, "this store does not lead it"));
     }
 
-    /** The time of a shard that this store leads, by which the items of {@link #localPage} expire. */
+    /**
+     * Returns the current time in milliseconds on the shard's own clock, against which its keys expire. Empty unless
+     * this store leads the shard.
+     */
     OptionalLong shardTimeMs(int shard) {
         Replica replica = replicas.of(shard);
         return replica != null && replica.leads() ? OptionalLong.of(replica.nowMs()) : OptionalLong.empty();
     }
 
     /**
-     * Converts a page's expiry times from the shard's clock to the wall clock, since a list merges shards with
-     * different clocks. The expiry times are dropped if the leader is of an earlier release, which does not send its
-     * time.
+     * Converts the expiry times of a page's keys from the shard's own clock to this store's wall clock, since a listing
+     * merges shards with different clocks. Drops the expiry times if the shard's clock is unknown, because its leader
+     * runs an earlier release that does not send it.
      */
     static ScanPage byWallClock(ScanPage page, OptionalLong shardTimeMs) {
         if (!hasTtl(page)) {
@@ -236,9 +246,9 @@ public class ShardPages {
     }
 
     /**
-     * Decodes a page of keys from a shard's leader. A binary page lacks the header with the shard's clock only if its
-     * sender, of release 0.5.0 or earlier, lost the leadership during the read. Its keys would seem to have no TTL, so
-     * this method throws {@code no_leader} and the page is requested again.
+     * Decodes a page of keys from a shard's leader. Computing the keys' TTLs needs the header
+     * {@code Ashlar-Shard-Time-Ms}, which releases up to 0.5.0 omit from a binary response if they lose leadership
+     * during the read. This method then throws {@code no_leader}, so that the page is requested again.
      */
     static ScanPage decode(int shard, MultiMap headers, byte[] body, ObjectMapper json) {
         boolean isFramed = FRAMES.equals(headers.get(HttpHeaders.CONTENT_TYPE));

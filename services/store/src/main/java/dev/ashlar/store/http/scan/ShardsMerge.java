@@ -41,7 +41,10 @@ final class ShardsMerge {
         this.loop = loop;
     }
 
-    /** Starts the reads. The future completes on the event loop, with the merged page or the first error of a shard. */
+    /**
+     * Reads a page of keys from every shard, and merges them. The future completes on the event loop, with the merged
+     * page or with the first error from any shard.
+     */
     static CompletableFuture<ScanPage> page(Pages pages, int shards, ScanRequest request, Executor loop) {
         ShardsMerge merge = new ShardsMerge(pages, shards, request, loop);
         for (int i = 0; i < Math.min(shards, Limits.SCAN_SHARDS_AT_ONCE_MAX); i++) {

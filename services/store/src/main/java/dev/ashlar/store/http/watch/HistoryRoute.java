@@ -65,7 +65,8 @@ public class HistoryRoute {
             throw new ApiException(ErrorCode.NO_LEADER, "there is no replica of shard " + shard + " here", 1_000);
         }
         long revision = Long.parseLong(after);
-        // One row may exceed the requested size, and the rows are in memory both decoded and encoded.
+        // Reserve more memory than the requested size: a single history record may exceed that size, and the records
+        // are in memory twice, as objects and as the encoded response.
         MemoryWait.reserve(ConnectionMemory.of(request).account(), Resource.RESPONSE_BYTES, 2L * (bytes + BYTES_MAX))
                 .onSuccess(memory -> send(request, replica, revision, bytes, memory))
                 .onFailure(late -> ProblemAnswer.send(request, MemoryWait.refusal()));

@@ -48,7 +48,7 @@ enum SseText implements Filter.Encoding {
         if (values) {
             json.writeBinaryField("value", item.value());
         }
-        // The changes of a keyspace have no content type.
+        // Events from a watch on an etcd keyspace carry no content type, so omit the field for them.
         if (!item.contentType().isEmpty()) {
             json.writeStringField("content_type", item.contentType());
         }
@@ -60,8 +60,8 @@ enum SseText implements Filter.Encoding {
     }
 
     /**
-     * The first event. It has the starting cursor, and tells the client that events carry the field {@code complete},
-     * which release 0.4.0 does not send.
+     * Formats {@code open}, the first event of a watch, with the starting cursor. It also announces that this server
+     * marks the last event of each atomic group of changes as {@code complete}, which release 0.4.0 does not do.
      */
     static String open(String cursor) {
         String data = JsonText.object(json -> {
@@ -71,12 +71,18 @@ enum SseText implements Filter.Encoding {
         return "retry: 1000\nid: " + cursor + "\nevent: open\ndata: " + data + "\n";
     }
 
-    /** The last event of a watch whose history was compacted, or whose client is too slow. */
+    /**
+     * Formats {@code resync}, the event that ends a watch when the changes it needs were compacted away, or when its
+     * client reads too slowly.
+     */
     static String resync(ErrorCode code, String detail) {
         return last("resync", code, detail);
     }
 
-    /** The last event of a watch that its token or its keyspace no longer permits. */
+    /**
+     * Formats {@code refused}, the event that ends a watch when the client loses access, for example because its bearer
+     * token was revoked.
+     */
     static String refused(ApiException why) {
         return last("refused", why.code(), String.valueOf(why.getMessage()));
     }

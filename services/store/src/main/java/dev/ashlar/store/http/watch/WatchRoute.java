@@ -57,7 +57,10 @@ public class WatchRoute {
     private static final long RECHECK_MS = 10_000;
     /** Time for a client to read the last event of its watch, after which its connection is closed. */
     private static final long LAST_EVENT_MS = 30_000;
-    /** The shorter time for a client that was dropped as too slow, since its unsent events hold memory. */
+    /**
+     * Time for a client whose watch was ended for reading too slowly to read the final event, before its connection is
+     * closed. Kept short, since the client's unsent events hold memory.
+     */
     private static final long SLOW_CLIENT_LAST_EVENT_MS = 1_000;
 
     private static final String EVENT_STREAM = "text/event-stream";
@@ -118,7 +121,8 @@ public class WatchRoute {
                 exact,
                 exact ? ShardHash.shardOf(text, scope.shards()) : -1,
                 query.flag("keys_only") ? SseText.KEYS_ONLY : SseText.WITH_VALUES);
-        // An empty Last-Event-ID counts as missing: a client may send it before its first event, together with 'from'.
+        // Ignore an empty Last-Event-ID header, and use the query parameter 'from'. A client may send the header empty
+        // if it has not received an event yet.
         Optional<String> cursor = Optional.ofNullable(request.getHeader(LAST_EVENT_ID))
                 .filter(given -> !given.isEmpty())
                 .or(() -> query.get("from").filter(given -> !given.isEmpty()));
@@ -141,7 +145,7 @@ public class WatchRoute {
                 .set(Headers.SERVED_BY, membership.name());
     }
 
-    /** One watch. Confined to its event loop. */
+    /** Streams the changes of one watch request to its client as server-sent events. Confined to its event loop. */
     private final class Watch implements Sink {
         private final HttpServerRequest request;
         private final HttpServerResponse response;
