@@ -40,7 +40,7 @@ import dev.ashlar.common.dns.Names;
  *   <li>{@code on}, or {@code auto} with a token file: tokens are required.
  *   <li>{@code off}: no token is required, and a warning is logged if other machines can reach the API. If the token
  *       files are set, the process still sends the peer token, so that peers which already require tokens accept it.
- *       This is the step before {@code on} in a cluster that must keep running.
+ *       This allows enabling authentication without downtime: roll out the files first, then {@code on}.
  *   <li>{@code auto} without a token file: no token is required if the API is bound to a loopback address. Otherwise
  *       the process refuses to start.
  *   <li>With invalid settings, every token is rejected until {@link #check} aborts the startup.
@@ -67,8 +67,8 @@ public final class Access implements AutoCloseable {
     }
 
     /**
-     * Returns these settings with the TLS certificates of a directory, if one is given. Errors are deferred to
-     * {@link #check}.
+     * Returns these access settings with TLS enabled, if a certificate directory is given. Invalid certificates do not
+     * throw here; {@link #check} reports them at startup.
      *
      * @param tlsDir the directory with {@code tls.crt}, {@code tls.key} and {@code ca.crt}
      */
@@ -155,7 +155,7 @@ public final class Access implements AutoCloseable {
         return on;
     }
 
-    /** Looks up a bearer token, bypassing the login throttle. Returns empty if the token is invalid. */
+    /** Looks up a bearer token, bypassing the rate limit on failed logins. Returns empty if the token is invalid. */
     public Optional<Token> tokenOf(String text) {
         return on ? tokens().find(text) : Optional.of(Token.ANYONE);
     }
@@ -213,17 +213,19 @@ public final class Access implements AutoCloseable {
     }
 
     /**
-     * Whether a process that sent this {@link #peerProof} may use the Raft port. Versions before data format 3 send no
-     * proof, so none is required until the cluster is finalized at that format.
+     * Whether a process may use the Raft port, given the hash of the peer token that it sent ({@link #peerProof}).
+     * Releases before data format 3 send no hash, so none is required until the upgrade to that format has been
+     * finalized, which rules out such releases.
      *
-     * @param dataFormat the format at which the cluster is finalized
+     * @param dataFormat the data format version that is in effect for the whole cluster
      */
     public boolean acceptsPeer(String proof, int dataFormat) {
         return !on || dataFormat < FORMAT_WITH_PEER_PROOFS || tokens().isPeerProof(proof);
     }
 
     /**
-     * The rules for HTTP calls between peers, which {@link #request}, {@link #exchange} and the {@link #filter} apply.
+     * Returns the checks that keep HTTP requests between stores and coordinators within one cluster. {@link #request},
+     * {@link #exchange} and the {@link #filter} apply them.
      */
     public PeerRules peers() {
         return peers;

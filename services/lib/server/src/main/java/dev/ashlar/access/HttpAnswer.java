@@ -20,7 +20,10 @@ public record HttpAnswer(int status, MultiMap headers, Buffer body) {
     /** Time allowed for the response body after the headers have arrived, in milliseconds. */
     static final long BODY_TIMEOUT_MS = 10_000;
 
-    /** Whether this is an error that does not come from an Ashlar process, and so leaves the outcome unknown. */
+    /**
+     * Whether this error response comes from a proxy rather than from an Ashlar process. If so, the request may or may
+     * not have been executed.
+     */
     public boolean isProxyError() {
         return Responses.isProxyError(status, headers, body);
     }

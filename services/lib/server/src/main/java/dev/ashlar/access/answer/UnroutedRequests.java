@@ -15,7 +15,10 @@ import dev.ashlar.common.error.ErrorCode;
 public final class UnroutedRequests {
     private UnroutedRequests() {}
 
-    /** Registers a catch-all route, and a failure handler that precedes Quarkus's, whose responses have no body. */
+    /**
+     * Registers handlers that send a JSON error for unknown paths and malformed requests. They take precedence over
+     * Quarkus's failure handler, whose responses have no body.
+     */
     public static void register(Router router) {
         router.route()
                 .order(Integer.MAX_VALUE)

@@ -73,8 +73,8 @@ public final class CallPath {
     }
 
     /**
-     * Like {@link #at}, but if no template matches, returns the first template that is a prefix of the path. The router
-     * also serves variants such as {@code /v1/txn/}, with a trailing slash.
+     * Returns the path template that matches a request's path, or else the first template that is a prefix of the path.
+     * The fallback covers variants that the router also serves, such as {@code /v1/txn/} with a trailing slash.
      */
     public static CallPath nearest(String path) {
         CallPath exact = at(path);
@@ -96,7 +96,8 @@ public final class CallPath {
     public static Kind kind(String method, String path) {
         CallPath known = at(path);
         if (known == UNKNOWN) {
-            // As in earlier releases, the metrics count unknown paths such as /v1/locksmith as locks.
+            // Any unknown path that starts with /v1/locks, even /v1/locksmith, is labelled as a lock request. This
+            // keeps the metrics compatible across releases.
             return path.startsWith(HttpCall.LIST_LOCKS.path()) ? Kind.LOCK : Kind.OTHER;
         }
         return known.kindByMethod.getOrDefault(method, known.kindOfOtherMethods);

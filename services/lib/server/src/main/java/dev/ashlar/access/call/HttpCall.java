@@ -14,8 +14,9 @@ import static dev.ashlar.access.call.HttpCall.AdmissionClass.SHORT_UNLESS_WAITIN
  * label, admission class, and availability in keyspaces. Routes, access rules, metrics and admission control are
  * derived from this table.
  *
- * <p>The first matching path decides, so a specific path precedes a general one, and frequent calls come first. Rows
- * with the same path have the same admission class and keyspace column; see {@link CallPath}.
+ * <p>A request gets the first constant whose path matches, so specific paths precede general ones, and frequent calls
+ * come first. Constants with the same path must agree on the admission class and the availability in keyspaces; see
+ * {@link CallPath}.
  */
 public enum HttpCall {
     GET_KEY("GET HEAD", "/v1/kv/{key}", Needs.READ_KEY, Kind.GET, SHORT_UNLESS_WAITING, InKeyspace.ALSO),
@@ -24,7 +25,7 @@ public enum HttpCall {
 
     /** A batch of commands that another store forwards to the leader. Admission control counts it as one request. */
     FORWARDED_COMMANDS("POST", "/internal/{shard}/commands", Needs.PEER, Kind.OTHER, SHORT, InKeyspace.NO),
-    /** All other endpoints for requests between the cluster's processes. Their routes declare the exact paths. */
+    /** Catch-all for the cluster-internal endpoints below {@code /internal/}. Their routes declare the exact paths. */
     INTERNAL("GET HEAD POST PUT DELETE", "/internal/{call}", Needs.PEER, Kind.OTHER, LONG, InKeyspace.NO),
 
     SCAN("GET HEAD", "/v1/kv", Needs.READ_PREFIX, Kind.SCAN, LONG, InKeyspace.ALSO),
@@ -59,7 +60,10 @@ public enum HttpCall {
     ARCHIVE_ENTRIES("GET", "/v1/archive/entries/{shard}", Needs.ADMIN),
     ARCHIVE_CHECKPOINT("GET", "/v1/archive/checkpoints/{shard}", Needs.ADMIN);
 
-    /** The permission that the access filter requires. In a keyspace, the token's grants for that keyspace count. */
+    /**
+     * The permission that a token needs to call an endpoint. A request within a keyspace is checked against the token's
+     * permissions for that keyspace.
+     */
     public enum Needs {
         /** Requires read access to the key or lock that is named at the end of the path. */
         READ_KEY,
@@ -77,8 +81,8 @@ public enum HttpCall {
     }
 
     /**
-     * How admission control treats a request. A short request holds a slot of the concurrency limit until its response
-     * ends.
+     * Whether an endpoint's requests count towards the limit on concurrent requests. Short-lived requests do, until
+     * their response ends.
      */
     public enum AdmissionClass {
         SHORT,
@@ -86,9 +90,15 @@ public enum HttpCall {
         SHORT_UNLESS_WAITING,
         /** Counts towards the concurrency limit, unless the request body is a stream of JSON lines. */
         SHORT_UNLESS_STREAMED,
-        /** Outside the concurrency limit. The handler has limits of its own. */
+        /**
+         * A possibly long-running request, such as a watch or scan. It does not count towards the limit on concurrent
+         * requests; its handler has limits of its own.
+         */
         LONG,
-        /** Outside the concurrency limit, but refused while no memory is left for a large response. */
+        /**
+         * A request whose response may be large. It does not count towards the limit on concurrent requests, but is
+         * refused while the memory budget for responses is used up.
+         */
         LARGE,
         /** A lease renewal. Exempt from the keyspace's limits, so that other requests cannot make a lease expire. */
         RENEWAL
@@ -97,13 +107,22 @@ public enum HttpCall {
     /** Whether an endpoint is available within a keyspace, that is, below {@code /v1/keyspaces/{name}}. */
     public enum InKeyspace {
         NO,
-        /** Available in every keyspace, and also at the path without a keyspace. */
+        /** The endpoint is served both directly below {@code /v1} and below {@code /v1/keyspaces/NAME}. */
         ALSO,
-        /** Available only in keyspaces. A request to the path without a keyspace gets an error that says so. */
+        /**
+         * The endpoint is served only below {@code /v1/keyspaces/NAME}. A request that names no keyspace gets an error
+         * that says so.
+         */
         ONLY,
-        /** Available at the path without a keyspace, and in the keyspace {@code default} of a one-shard cluster. */
+        /**
+         * The endpoint is served directly below {@code /v1}. A cluster with one shard also serves it below
+         * {@code /v1/keyspaces/default}, since that keyspace then holds the same keys as {@code /v1/kv}.
+         */
         KEY_TABLE,
-        /** Not available in keyspaces. A request in a keyspace gets an error that explains why. */
+        /**
+         * The endpoint is served only directly below {@code /v1}. A request for it below {@code /v1/keyspaces/NAME}
+         * gets an error that explains why keyspaces do not support it.
+         */
         REFUSED
     }
 

@@ -1,8 +1,8 @@
 package dev.ashlar.access.call;
 
 /**
- * The label {@code kind} of the request metrics, which both APIs share. For the HTTP API it is also the label
- * {@code method}.
+ * The type of a request, reported as the label {@code kind} in the request metrics of the HTTP API and the etcd API.
+ * The HTTP API also reports it as the label {@code method}.
  */
 public enum Kind {
     GET,

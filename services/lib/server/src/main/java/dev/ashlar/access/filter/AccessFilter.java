@@ -201,10 +201,10 @@ public final class AccessFilter {
     }
 
     /**
-     * Returns the path as the routes will see it. Paths are normalized, except for keys and lock names, in which
-     * {@code //} and {@code ..} are ordinary characters. Authorizing one spelling and serving another would bypass
-     * access control, so a lock path is refused if its normalized form leaves {@code /v1/locks/}. Keys need no such
-     * check: their route comes first and takes every path with their prefix.
+     * Returns the request path to authorize, which must be the path that the routes serve, or access control could be
+     * bypassed. The path is normalized unless it names a key or a lock, where {@code //} and {@code ..} are ordinary
+     * characters. A lock path that normalizes to one outside {@code /v1/locks/} is refused, since another route could
+     * serve it. Keys need no such check: their route comes first and takes every path with their prefix.
      *
      * @throws ApiException {@code invalid_argument} if the raw and the normalized path belong to different routes
      */

@@ -13,8 +13,8 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
- * The login throttle of a process, with its counters. All ports share it, so a guess on one port counts on the others.
- * Thread-safe.
+ * Rate-limits and counts failed logins by client address. All ports of a process share one instance, so a wrong token
+ * or password on one port also counts towards the limit on the others. Thread-safe.
  */
 public final class Authenticator {
     private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
@@ -58,7 +58,7 @@ public final class Authenticator {
         }
     }
 
-    /** Records a successful login. */
+    /** Records a successful login, which exempts this credential at this address from the limit on failed logins. */
     public void accepted(String address, String credential) {
         attempts.accepted(address, credential);
     }
@@ -79,7 +79,7 @@ public final class Authenticator {
         return invalid.sum();
     }
 
-    /** Number of requests that the login throttle has refused since the process started. */
+    /** Number of requests refused since the process started because their address had too many failed logins. */
     long throttled() {
         return throttled.sum();
     }

@@ -20,7 +20,10 @@ final class CachedCredential {
     private final byte[] header;
     private final Token token;
 
-    /** Creates a cache entry. {@code edition} identifies the token table, so that a reload invalidates the entry. */
+    /**
+     * Creates a cache entry. {@code edition} identifies the currently loaded set of tokens, so that the entry becomes
+     * invalid when the token files change.
+     */
     CachedCredential(Object edition, String header, Token token) {
         this.edition = edition;
         this.header = bytes(header);

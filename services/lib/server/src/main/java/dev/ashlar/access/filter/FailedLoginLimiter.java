@@ -13,22 +13,26 @@ import dev.ashlar.common.Limits;
  *
  * <ol>
  *   <li>Each client address may fail a fixed number of times in a burst, and then once per second.
- *   <li>While an address is over the limit, even valid tokens are refused, so the response tells an attacker nothing.
- *   <li>A token that was accepted from the address before stays exempt, so that one misconfigured client behind a proxy
- *       cannot lock out the others.
+ *   <li>While an address is over the limit, even valid tokens are refused, so an attacker cannot tell whether a guess
+ *       was right.
+ *   <li>The exception is a token that has already logged in from that address. It keeps working, so that one
+ *       misconfigured client cannot lock out the other clients behind the same proxy.
  * </ol>
  *
- * <p>The caller passes in the time. The number of addresses is bounded, with LRU eviction. Thread-safe.
+ * <p>Tracks a bounded number of addresses, with LRU eviction. Reads no clock: callers pass the time. Thread-safe.
  */
 public final class FailedLoginLimiter {
     private static final long REFILL_NANOS = 1_000_000_000L;
-    /** Bound on remembered logins. It is large because all clients of the cluster may share one proxy address. */
+    /**
+     * Maximum number of successful logins (pairs of address and token) that are remembered to exempt them from
+     * throttling. It is large because all clients may share one proxy address, and then all need the exemption.
+     */
     private static final int ACCEPTED_MAX = 5 * Limits.TOKENS_MAX;
 
     private record Accepted(String address, String token) {}
 
     private static final class Address {
-        /** Time at which this address regains its full allowance of failed logins. */
+        /** Time at which this client address's past failed logins stop counting towards its rate limit. */
         private long fullAtNanos;
 
         private boolean failed;
@@ -51,7 +55,7 @@ public final class FailedLoginLimiter {
     public synchronized void failed(String address, long nowNanos) {
         Address seen = address(address);
         long from = seen.failed && seen.fullAtNanos - nowNanos > 0 ? seen.fullAtNanos : nowNanos;
-        // Cap the penalty at one second, so that repeated failures do not lengthen the wait.
+        // However often a client address fails to log in, it waits at most one second for its next attempt.
         seen.fullAtNanos = Math.min(from + REFILL_NANOS, nowNanos + burstNanos + REFILL_NANOS);
         seen.failed = true;
         if (quiet || seen.fullAtNanos - quietAfterNanos > 0) {
@@ -60,7 +64,10 @@ public final class FailedLoginLimiter {
         quiet = false;
     }
 
-    /** Records a successful login. One call per connection is enough. */
+    /**
+     * Records a successful login, so that this token keeps working from this address even while the address is
+     * throttled. One call per connection is enough.
+     */
     public synchronized void accepted(String address, String token) {
         accepted.addLast(new Accepted(address, token));
         if (accepted.size() > ACCEPTED_MAX) {

@@ -24,7 +24,8 @@ public sealed interface Permission {
     }
 
     /**
-     * Any valid token. Also for routes that check the keys in their body themselves, by {@link AccessFilter#require}.
+     * Requires any valid token. Routes whose keys are in the request body use this too, and check access to those keys
+     * with {@link AccessFilter#require} once they have parsed the body.
      */
     record AnyToken() implements Permission {
         @Override

@@ -129,7 +129,10 @@ public final class RuleTable implements Rules {
             return add(methods, template, request -> NOTHING);
         }
 
-        /** Lists an internal route. Paths below {@code /internal/} require the peer token even without a rule. */
+        /**
+         * Adds a rule for a route that only the cluster's own processes may call. The access filter enforces this for
+         * paths below {@code /internal/} even without a rule.
+         */
         public Builder peer(String methods, String template) {
             return add(methods, template, request -> PEER);
         }

@@ -30,7 +30,10 @@ import dev.ashlar.common.memory.Resource;
  * completion of that request. Runs on event loops.
  */
 public final class Admission {
-    /** Route order after the access filter, so that unauthorized requests do not count towards the limit. */
+    /**
+     * Vert.x route order that places admission control after the access filter, so that unauthorized requests do not
+     * count towards the concurrency limit.
+     */
     public static final int ORDER = AccessFilter.ORDER + 1;
 
     private static final long RETRY_AFTER_MS = 1_000;
@@ -45,8 +48,8 @@ public final class Admission {
     /**
      * Creates the admission control. The caller must register {@link #handle} as a route.
      *
-     * @param counts selects the short requests that count towards the limit, given the {@linkplain AccessFilter#path
-     *     path that the routes see}; other requests have their own limits
+     * @param counts whether a request counts towards the concurrency limit, given its {@linkplain AccessFilter#path
+     *     path}; long-running requests do not, and have their own limits
      * @param peerHeader the header that marks a forwarded request; ignored unless a peer sends it
      * @param forwardedKeyspace returns the keyspace that a peer's request targets, if that keyspace exists
      */
@@ -77,7 +80,8 @@ public final class Admission {
         }
         ConnectionMemory memory = ConnectionMemory.of(connection.channel(), budget.defaultAccount());
         String path = AccessFilter.path(routing);
-        // The access filter lets only peers use the internal routes.
+        // A request for /internal/ counts as coming from another process of the cluster, since the access filter has
+        // already refused clients on those paths.
         boolean ofPeer = path.startsWith("/internal/");
         OptionalInt keyspace = ofPeer ? forwardedKeyspace.apply(request) : OptionalInt.empty();
         Account peers = keyspace.isPresent() ? budget.peers(keyspace.getAsInt()) : budget.peers();

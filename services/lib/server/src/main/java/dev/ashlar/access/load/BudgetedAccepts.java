@@ -28,17 +28,20 @@ final class BudgetedAccepts extends ChannelInboundHandlerAdapter {
         this.heap = heap;
     }
 
-    /** Returns the heap accounting of a connection; empty unless it was accepted on a TCP port. */
+    /** Returns the tracker of a connection's heap usage; empty unless the connection was accepted on a TCP port. */
     static Optional<ConnectionCost> costOf(Channel channel) {
         return Optional.ofNullable(channel.attr(ACCEPTED).get()).map(Accepted::cost);
     }
 
-    /** Closes a connection, from any thread. Bypasses the handlers, since TLS and HTTP/2 would wait for the client first. */
+    /**
+     * Closes a connection without a graceful shutdown; callable from any thread. Bypasses the Netty pipeline, whose TLS
+     * and HTTP/2 handlers would first wait for the client.
+     */
     static void abort(Channel channel) {
         channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
     }
 
-    /** Records that a connection has received bytes. */
+    /** Records when a connection last received bytes, so that an active connection is not evicted as idle. */
     static void noteRead(Channel channel) {
         Accepted accepted = channel.attr(ACCEPTED).get();
         if (accepted != null) {

@@ -14,26 +14,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admits incoming connections, so that they never take the file descriptors or the memory that the process itself needs
- * (S8).
+ * Limits incoming connections, so that they never take the file descriptors or the memory that the process itself needs
+ * (promise S8 in docs/architecture.md).
  *
  * <ol>
  *   <li>A connection is admitted while there is memory for it and more file descriptors are free than the {@linkplain
  *       Descriptors#reserve reserve}. Such a connection is never evicted.
- *   <li>Further connections enter a small overflow pool of their port. So a leak on one port leaves the others open.
- *   <li>In a full pool, a new connection replaces one that is idle, or one of an address with many more connections. So
- *       peers also get through on the port that they share with clients. Otherwise the new connection is refused.
+ *   <li>Beyond that, each port accepts a few more connections, its "overflow pool". So a client that leaks connections
+ *       on one port does not block the other ports.
+ *   <li>If the pool is full, a new connection evicts an idle one, or one from an IP address that has far more
+ *       connections than its own. This lets the cluster's processes connect to a port that clients have flooded. If
+ *       there is nothing to evict, the new connection is refused.
  * </ol>
  *
  * <p>Thread-safe.
  */
 final class ConnectionBudget {
-    /** Idle time after which an overflow connection may be evicted. Exceeds the heartbeat interval of a store. */
+    /**
+     * Idle time after which a connection that was accepted beyond the descriptor or memory limit may be closed to make
+     * room for a new one. Longer than a store's heartbeat interval, so heartbeat connections do not count as idle.
+     */
     static final long IDLE_NANOS = 2_000_000_000L;
 
     /**
-     * Number of extra connections that each port still accepts once the memory for connections is used up. Those of all
-     * ports together fit into the memory that is kept in reserve.
+     * Maximum number of extra connections that each port accepts once the memory budget for connections is used up.
+     * Small enough that the extra connections of all ports fit into the spare heap.
      */
     private static final int POOL_WITHOUT_MEMORY = 96;
 
@@ -41,14 +46,14 @@ final class ConnectionBudget {
     private static final long MEASURE_EVERY_NANOS = 1_000_000_000L;
 
     /**
-     * Minimum interval between two counts of the open file descriptors, per open descriptor. Counting many descriptors
-     * is expensive, so it then happens less often.
+     * Multiplied by the number of open file descriptors, gives the minimum interval before they are counted again. The
+     * more descriptors are open, the more expensive counting them is.
      */
     private static final long PAUSE_NANOS_PER_DESCRIPTOR = 200_000;
 
     private static final long LOG_EVERY_NANOS = 60_000_000_000L;
 
-    /** A connection that a listening socket has accepted, as the budget sees it. */
+    /** An incoming connection, with the properties needed to decide whether to admit or evict it. */
     interface Connection {
         int port();
 
@@ -124,7 +129,7 @@ final class ConnectionBudget {
         closing.remove(connection);
     }
 
-    /** Whether connections have used all file descriptors except the reserve. */
+    /** Whether incoming connections have used all file descriptors except those reserved for the process's own use. */
     synchronized boolean isExhausted() {
         measureIfDue();
         return connections >= connectionsMax;

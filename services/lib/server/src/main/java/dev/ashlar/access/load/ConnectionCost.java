@@ -20,12 +20,16 @@ import io.netty.util.ReferenceCountUtil;
 import dev.ashlar.common.memory.ConnectionHeap;
 
 /**
- * Charges the heap usage of one connection to the {@link ConnectionHeap}, and closes the connection if it outgrows that
- * budget. HTTP/2 streams are charged in addition. The sizes were measured without compressed references, as in a native
- * executable. After admission, this object is confined to the connection's event loop.
+ * Estimates the heap usage of one connection, and reserves it in {@link ConnectionHeap}, the memory budget that all
+ * connections share. Closes the connection if it needs more than the budget has left. HTTP/2 streams are accounted for
+ * separately. The sizes were measured without compressed references, as in a native executable. Once the connection is
+ * accepted, this object is confined to its event loop.
  */
 final class ConnectionCost extends ChannelDuplexHandler {
-    /** Heap size of a channel and its handlers. The largest, on a native store's HTTP port, takes 7,602 bytes. */
+    /**
+     * Estimated heap usage of a Netty channel and its handlers. The measured maximum is 7,602 bytes, on the HTTP port
+     * of a store built as a native executable.
+     */
     static final int SOCKET_BYTES = 7_680;
 
     private static final int TLS_BYTES = 7 << 10;
@@ -43,7 +47,10 @@ final class ConnectionCost extends ChannelDuplexHandler {
     private final PartialInput records = new PartialInput();
     private final PartialInput lines = new PartialInput();
 
-    /** Size of the largest request head so far. It stays charged, since the HTTP decoder keeps its line buffer. */
+    /**
+     * Estimated heap usage of the largest request line and headers on this connection so far. That memory stays
+     * reserved between requests, since the HTTP decoder keeps its line buffer.
+     */
     private int headBytes = USUAL_HEAD_BYTES;
 
     private int inputBytes;
@@ -51,9 +58,9 @@ final class ConnectionCost extends ChannelDuplexHandler {
     private boolean isInRequest;
     private boolean isRefused;
     /**
-     * Whether the last request appeared to come from a peer or a health probe, whose connections may exceed the memory
-     * budget. A connection that was admitted beyond the budget, to an overflow pool, is assumed to be a peer's until
-     * its first request.
+     * Whether the last request appeared to come from another process of the cluster or from a health probe. Such
+     * connections may slightly exceed the memory budget. Starts as true if the budget was already full when the
+     * connection was accepted, so that its first request can be read.
      */
     private boolean mayBePeer;
 
@@ -62,7 +69,10 @@ final class ConnectionCost extends ChannelDuplexHandler {
         this.charge = heap.newCharge();
     }
 
-    /** Charges a new connection, if the budget has room for it and for a TLS handshake. */
+    /**
+     * Reserves heap for a new connection in the memory budget that all connections share. Returns false unless the
+     * budget could also cover a TLS handshake.
+     */
     boolean tryAdmit() {
         boolean fits = charge.tryAdmit(SOCKET_BYTES + TLS_BYTES + HANDSHAKE_BYTES);
         if (fits) {
@@ -71,7 +81,10 @@ final class ConnectionCost extends ChannelDuplexHandler {
         return fits;
     }
 
-    /** Charges a new connection of an overflow pool unconditionally, since the pool's size limits the total. */
+    /**
+     * Adds a new connection's heap usage to the memory budget even though the budget is full. This is safe because each
+     * port accepts only a small number of such extra connections.
+     */
     void admitToOverflow() {
         isInOverflow = true;
         mayBePeer = true;
@@ -82,7 +95,10 @@ final class ConnectionCost extends ChannelDuplexHandler {
         charge.close();
     }
 
-    /** Charges the TLS state before the handshake. Without room, closes the connection and returns false. */
+    /**
+     * Reserves heap for the connection's TLS session before the handshake starts. If the memory budget for connections
+     * refuses the reservation, closes the connection and returns false.
+     */
     boolean startTls(SslHandler tls) {
         if (isInOverflow) {
             charge.add(TLS_BYTES);
@@ -91,8 +107,8 @@ final class ConnectionCost extends ChannelDuplexHandler {
         } else {
             refuse();
         }
-        // Track buffered TLS input except on the Raft port, the only port that requires client certificates. The few
-        // Raft connections must not be closed for lack of memory.
+        // Count buffered TLS input against the memory budget, except on the Raft port, whose few connections must not
+        // be closed for lack of memory. That port is recognized as the only one that requires client certificates.
         if (!tls.engine().getNeedClientAuth()) {
             tls.setCumulator(records);
         }
@@ -107,7 +123,7 @@ final class ConnectionCost extends ChannelDuplexHandler {
         }
     }
 
-    /** Starts charging the requests and the buffered input of an HTTP/1.1 decoder. */
+    /** Starts counting this connection's HTTP/1.1 requests and unparsed input against the memory budget. */
     void startHttp(ChannelHandlerContext decoder) {
         ((ByteToMessageDecoder) decoder.handler()).setCumulator(lines);
         if (decoder.pipeline().get("httpEncoder") != null) {
@@ -115,7 +131,10 @@ final class ConnectionCost extends ChannelDuplexHandler {
         }
     }
 
-    /** Charges the incomplete input that the last read has left in the TLS and HTTP decoders. */
+    /**
+     * Updates the connection's memory reservation to cover the partial TLS records and HTTP lines that its decoders
+     * have buffered. Closes the connection if the memory budget cannot cover them.
+     */
     void countInput() {
         int bytes = records.heldBytes() + lines.heldBytes();
         grow(bytes - inputBytes);
@@ -143,8 +162,8 @@ final class ConnectionCost extends ChannelDuplexHandler {
             refuse();
         }
         headBytes += more;
-        // Internal requests and health probes are not charged REQUEST_BYTES of heap: they are few, and must be served
-        // even when memory is short.
+        // Cluster-internal requests and health probes skip the fixed heap reservation per request: they are few, and
+        // must be served even when memory is short.
         if (!isInRequest && !isInternal) {
             isInRequest = true;
             grow(REQUEST_BYTES);

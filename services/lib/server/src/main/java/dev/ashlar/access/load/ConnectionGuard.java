@@ -29,11 +29,11 @@ import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.ConnectionHeap;
 
 /**
- * Enforces limits on every connection that the process accepts, on any port (S8).
+ * Enforces limits on every connection that the process accepts, on any port (promise S8 in docs/architecture.md).
  *
  * <ol>
- *   <li>All connections together stay within the {@link ConnectionBudget}, and each is charged its
- *       {@link ConnectionCost}.
+ *   <li>All connections together stay within limits on file descriptors and memory ({@link ConnectionBudget},
+ *       {@link ConnectionCost}).
  *   <li>The connections of {@link DeadClients} are closed.
  *   <li>The connections from one address to one port are limited; further ones are closed.
  *   <li>The headers of an HTTP request must be complete within ten seconds of their first byte.
@@ -59,7 +59,10 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
 
     private static volatile BiConsumer<ChannelHandlerContext, Runnable> beforeFirstRead = (first, requestRead) -> {};
 
-    /** Created lazily, so that a native image does not capture the clock and the limits of the build machine. */
+    /**
+     * The process-wide limiter of incoming connections. Created lazily, so that a native image does not capture the
+     * clock and the file descriptor limit of the build machine.
+     */
     private static ConnectionBudget budget;
 
     private static ConnectionHeap heap;
@@ -78,8 +81,9 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
 
     /**
      * Sets the callback that runs before the first read of each connection, replacing any previous one. The callback
-     * receives the context of the connection's first handler, and a {@code Runnable} that resets the header timeout. It
-     * must run the latter for each request that bypasses the HTTP decoder.
+     * receives the context of the first Netty handler, and a {@code Runnable} that clears the deadline for receiving
+     * request headers. Code that parses requests itself, bypassing the HTTP decoder, must run it for each request, or
+     * the connection is closed as too slow.
      */
     public static void beforeFirstRead(BiConsumer<ChannelHandlerContext, Runnable> task) {
         beforeFirstRead = task;
@@ -90,12 +94,18 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
         return budget().isExhausted();
     }
 
-    /** Maximum size for a pool of outgoing connections that grows with the number of clients. */
+    /**
+     * Maximum size of a pool of outgoing connections, such as those that forward requests to another store. Derived
+     * from the file descriptor limit, so that many clients cannot make the pool use up the descriptors.
+     */
     public static int poolSize() {
         return budget().descriptors().poolSize();
     }
 
-    /** Charges future connections to the process's memory budget. Without this call, they use a separate budget. */
+    /**
+     * Counts the heap usage of connections accepted from now on against the given memory budget. Without this call,
+     * connections use a separate budget that is sized from the heap.
+     */
     public static synchronized void countIn(Budget memory) {
         heap = memory.connections();
     }
@@ -237,9 +247,9 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
                     progress.headSinceNanos = System.nanoTime() | 1; // never 0, which means unset
                 }
                 if (!progress.watching && bytes - part.readableBytes() < HTTP2_PREFACE_BYTES) {
-                    // Copy the first bytes out of pooled memory, so that they cannot leak. UnpooledBodies does this for
-                    // later reads, but is not installed yet: a port that detects HTTP/2 adds its HTTP decoder only
-                    // during this read.
+                    // Copy the connection's first bytes to an unpooled buffer, since Vert.x may drop pipelined requests
+                    // without releasing their buffers. For later reads, UnpooledBodies prevents that leak. It needs the
+                    // HTTP decoder, which a port that detects HTTP/2 adds only during this read.
                     ByteBuf copy = Unpooled.copiedBuffer(part);
                     part.release();
                     context.fireChannelRead(copy);

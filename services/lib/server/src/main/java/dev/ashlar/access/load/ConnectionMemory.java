@@ -26,9 +26,15 @@ import dev.ashlar.common.memory.Resource;
  */
 public final class ConnectionMemory extends ChannelDuplexHandler {
     private static final AttributeKey<ConnectionMemory> KEY = AttributeKey.valueOf("ashlar.memory");
-    /** Netty reports no progress within a write, so a connection with unsent bytes is polled. */
+    /**
+     * Interval for checking whether a client is still reading its response. Polling is needed because Netty reports no
+     * progress within a single write.
+     */
     private static final long POLL_MS = 100;
-    /** How long a peer may pause reading before it counts as stalled. A store pauses while it waits for memory. */
+    /**
+     * How long another store may pause reading a response before its connection counts as stalled, and may be closed to
+     * free memory. A healthy store pauses while it waits for memory of its own.
+     */
     private static final long PEER_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(Limits.WRITE_TIMEOUT_MS);
 
     private final List<Runnable> atEnd = new ArrayList<>(2);
@@ -37,7 +43,7 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
     private WeakReference<HttpServerResponse> response = new WeakReference<>(null);
 
     private Account account;
-    /** Reservation for the response bytes that are not yet sent; null if there are none. */
+    /** Memory reserved for the response bytes that are not yet sent; null if there are none. */
     private Reservation unsent;
     /** The buffer at the head of the outbound queue at the last check, used to detect progress. */
     private Object sending;
@@ -53,7 +59,10 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
         this.account = account;
     }
 
-    /** Returns the memory accounting of a connection. The first call installs it, charging the given account. */
+    /**
+     * Returns the handler that tracks a connection's request and response memory. The first call installs the handler,
+     * which then counts that memory against {@code account}.
+     */
     public static ConnectionMemory of(Channel channel, Account account) {
         ConnectionMemory memory = channel.attr(KEY).get();
         if (memory == null) {
@@ -69,17 +78,25 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
         return ((ConnectionBase) request.connection()).channel().attr(KEY).get();
     }
 
-    /** The memory account that the current request is charged to. */
+    /**
+     * The share of the memory budget, such as a keyspace's, that the current request and its response count against.
+     */
     public Account account() {
         return account;
     }
 
-    /** Charges the current request to another account. Call it before the request reserves any memory. */
+    /**
+     * Counts the current request against another share of the memory budget, such as that of its keyspace. Call it
+     * before the request reserves any memory.
+     */
     public void chargeTo(Account payer) {
         account = payer;
     }
 
-    /** Ends the previous request, and starts charging a new one to the given account. */
+    /**
+     * Releases the resources of the connection's previous request, and starts tracking a new request, whose memory
+     * counts against the account {@code payer}.
+     */
     void begin(HttpServerResponse next, Account payer, boolean ofPeer) {
         end();
         isOfPeer = ofPeer;
@@ -88,12 +105,15 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
         received();
     }
 
-    /** Records that the current request waits for its body, until {@link #received}. */
+    /** Marks the request body as still uploading. The time until {@link #received} does not count as latency. */
     public void receiving() {
         isReceiving = true;
     }
 
-    /** Records that the current request has arrived: its head, or later its whole body. */
+    /**
+     * Restarts the latency clock of the current request. Called when its headers have arrived, and again when its body
+     * is complete.
+     */
     public void received() {
         isReceiving = false;
         receivedNanos = System.nanoTime();
@@ -126,7 +146,7 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
         });
     }
 
-    /** Keeps a reservation until the current request ends. */
+    /** Releases the given memory reservation when the current request ends. */
     public void holdUntilEnd(Reservation reservation) {
         atEnd(reservation::close);
     }

@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
  *       15 minutes instead. So the kernel's table of sockets is scanned for retransmissions without a response.
  *       {@code TCP_USER_TIMEOUT} is no alternative: the JDK cannot set it, and it also ends clients that merely do not
  *       read.
- *   <li>Linux probes the closed window of a client that does not read, with pauses that grow to two minutes. Nothing
- *       else reaches that client. One probe may be lost, so the client is dead after two probes without a response.
+ *   <li>A client that has stopped reading gets only TCP zero-window probes, at intervals that grow to two minutes. One
+ *       probe may be lost, so such a client counts as dead after two unacknowledged probes.
  * </ol>
  *
  * <p>One thread scans; any thread may query the result.
@@ -106,8 +106,8 @@ final class DeadClients {
     }
 
     /**
-     * Sets a socket option for NIO or epoll. The epoll option is looked up by name, since only a store on a JVM has
-     * that transport.
+     * Sets a socket option on Netty's NIO or epoll transport. The epoll option is looked up by name, since only stores
+     * that run on a JVM have the epoll classes.
      */
     private static void set(Channel channel, SocketOption<Integer> ofJdk, String ofEpoll, int value) {
         if (!channel.config().setOption(NioChannelOption.of(ofJdk), value)) {

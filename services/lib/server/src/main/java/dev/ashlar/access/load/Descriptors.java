@@ -45,7 +45,10 @@ record Descriptors(long limit, long open) {
         return Math.min(limit / 3, Limits.DESCRIPTORS_RESERVED_MAX);
     }
 
-    /** Maximum size of each connection pool that uses the reserved file descriptors. */
+    /**
+     * Maximum size of a pool of outgoing connections, and also the number of extra connections that a port accepts when
+     * file descriptors run low. Each is a fraction of the descriptors that the process keeps in reserve.
+     */
     int poolSize() {
         return (int) Math.max(POOL_MIN, reserve() / POOLS_IN_RESERVE);
     }

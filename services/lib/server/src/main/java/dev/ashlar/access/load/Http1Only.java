@@ -10,8 +10,8 @@ import io.netty.util.ReferenceCountUtil;
 import io.vertx.core.http.impl.Http1xOrH2CHandler;
 
 /**
- * Turns HTTP/2 off on the management port, for which Quarkus has no setting. That port needs no token, and none of its
- * clients needs a second protocol.
+ * Disables HTTP/2 on the management port, which Quarkus cannot do by configuration. The port is unauthenticated, so it
+ * should expose as little as possible, and none of its clients needs HTTP/2.
  *
  * <p>This handler follows Vert.x's protocol detection, and gets the first bytes before the chosen codec. It closes a
  * connection that begins with the preface of HTTP/2, and makes the server ignore requests for an upgrade.
@@ -19,7 +19,10 @@ import io.vertx.core.http.impl.Http1xOrH2CHandler;
 final class Http1Only extends ChannelInboundHandlerAdapter {
     private Http1Only() {}
 
-    /** Adds this handler before a connection's first read. Does nothing on a port without HTTP/2 detection. */
+    /**
+     * Restricts a connection to HTTP/1; call it before the first read. Does nothing unless Vert.x auto-detects
+     * cleartext HTTP/2 on the connection's port.
+     */
     static void install(ChannelPipeline pipeline) {
         ChannelHandlerContext detection = pipeline.context(Http1xOrH2CHandler.class);
         if (detection != null) {

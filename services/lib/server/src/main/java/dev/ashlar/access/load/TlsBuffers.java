@@ -16,7 +16,10 @@ import io.netty.handler.ssl.SslHandler;
 final class TlsBuffers extends AbstractByteBufAllocator {
     private TlsBuffers() {}
 
-    /** Makes a new connection use this allocator from its first read on, if it has TLS by then. */
+    /**
+     * Switches a new connection to pooled heap buffers if it uses TLS. The check is deferred to the first read, since
+     * Vert.x may add its TLS handler after this call.
+     */
     static void install(Channel channel) {
         channel.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
             @Override

@@ -23,11 +23,10 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.dns.Names;
 
 /**
- * Discovery of the coordinators' addresses: a fixed list, or the SRV records of their headless Service, which are
- * resolved each time. Vert.x' DNS client is used since it works in a native image. It ignores search domains, so this
- * class tries those of {@code /etc/resolv.conf}. It also accepts no response above 512 bytes, which cuts off the last
- * of five records in a namespace with a long name. So the names of the other pods are derived from the records that did
- * arrive.
+ * Finds the coordinators' addresses, in a fixed list or by resolving the SRV records of their headless Service on each
+ * call. Uses the Vert.x DNS client, which works in a native image but has two limits. It ignores search domains, so
+ * this class tries those of {@code /etc/resolv.conf}. And it accepts only 512 bytes per DNS reply, too few for five
+ * records in a namespace with a long name, so this class derives the missing pod names from the records it got.
  *
  * <p>When a lookup fails, or takes longer than {@link Names#PATIENCE_MS}, the last result is used. Thread-safe.
  */
@@ -51,7 +50,7 @@ public final class Discovery {
      * Creates the discovery without any DNS query.
      *
      * @param setting base URLs separated by commas, or {@code srv:} and a DNS name
-     * @param expect number of the coordinators; 0 when it is unknown
+     * @param expect the expected number of coordinators; 0 if unknown
      */
     public Discovery(Vertx vertx, String setting, int expect) {
         this(vertx, setting, expect, new DnsClientOptions());
@@ -130,8 +129,8 @@ public final class Discovery {
     }
 
     /**
-     * Sorts the URLs. If there are fewer than {@code expect}, adds those of the StatefulSet's first {@code expect}
-     * pods.
+     * Returns the coordinator URLs from DNS, sorted. If there are fewer than {@code expect}, the DNS reply may have
+     * been truncated, so the missing URLs are derived by substituting the pod ordinals 0 to {@code expect - 1}.
      */
     static List<String> withOtherPods(List<String> found, int expect) {
         Stream<String> derived = found.stream()

@@ -22,7 +22,7 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
- * The rules for every HTTP call between stores and coordinators, on both sides. Thread-safe.
+ * The rules that sender and receiver follow in every HTTP request between the cluster's processes. Thread-safe.
  *
  * <ol>
  *   <li>A request carries the cluster id once the sender knows it, and the receiver refuses a foreign id before it
@@ -31,8 +31,8 @@ import dev.ashlar.common.error.ErrorCode;
  *       cloned from its disks ({@link Senders}).
  *   <li>Only a refusal that demonstrably comes from an Ashlar process proves that nothing was executed. Callers check
  *       this with {@link Responses}.
- *   <li>After a failed DNS lookup, a process keeps the last address for as long as this cluster responds there
- *       ({@link Names}).
+ *   <li>If a DNS lookup fails, the sender keeps using the peer's last IP address for as long as the responses from
+ *       there carry this cluster's id ({@link Names}).
  * </ol>
  */
 public final class PeerRules {
@@ -40,8 +40,8 @@ public final class PeerRules {
     private static final CharSequence SENDER = HttpHeaders.createOptimized(ClusterHeader.SENDER);
 
     /**
-     * Path of the call by which coordinators learn each other's addresses. It is exempt from the check of the sender's
-     * address, since a coordinator that has moved must make this call first.
+     * Path of the endpoint through which coordinators learn each other's addresses. Other endpoints refuse a sender
+     * whose advertised address has changed. This one does not, since a coordinator that has moved must call it first.
      */
     public static final String BOOTSTRAP = "/internal/v1/bootstrap";
 
@@ -58,13 +58,17 @@ public final class PeerRules {
         return (host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
     }
 
-    /** Sets the source of this process's cluster id, which is empty until a new disk has joined a cluster. */
+    /**
+     * Sets the supplier of the cluster id. A process with a new data directory has an empty id until it joins a
+     * cluster.
+     */
     public void memberOf(Supplier<String> cluster) {
         clusterId = cluster;
     }
 
     /**
-     * Resolves the {@code host:port} of a peer in the background, since DNS may be down at the first call to that peer.
+     * Resolves a peer's host name in the background and caches the result, so that the first request to that peer can
+     * succeed even if DNS is down by then. Takes the address as {@code host:port}.
      */
     public void prefetch(String address) {
         int colon = address.lastIndexOf(':');
@@ -73,7 +77,10 @@ public final class PeerRules {
         }
     }
 
-    /** Returns the check that tells peers from the processes of a cloned cluster. The Raft port uses it too. */
+    /**
+     * Returns the sender check, which refuses the processes of a cluster that was started from copies of this cluster's
+     * disks. HTTP and Raft connections share it.
+     */
     public Senders senders() {
         return senders;
     }
@@ -127,7 +134,7 @@ public final class PeerRules {
      * Opens a request to a peer, resolving its host name off the event loop. Connections are pooled by IP address, so a
      * pod that restarts with a new address is reached.
      *
-     * @param then receives the HTTP client's future directly, without a switch of threads
+     * @param then continuation that gets the future of the opened request, without a thread switch in between
      */
     public <T> Future<T> open(
             HttpClient client, RequestOptions request, Function<Future<HttpClientRequest>, Future<T>> then) {

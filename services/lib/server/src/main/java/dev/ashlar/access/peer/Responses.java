@@ -50,7 +50,10 @@ public final class Responses {
         return ClusterHeader.OTHER.equals(headers.get(ClusterHeader.NAME));
     }
 
-    /** Describes {@linkplain #isOfOtherCluster another cluster's refusal}, as text to append to the peer's address. */
+    /**
+     * Explains why a peer {@linkplain #isOfOtherCluster refused a request as foreign}: it belongs to another cluster,
+     * or knows this process at another address. The text follows the peer's address in an error message.
+     */
     public static String describeOtherCluster(MultiMap headers) {
         return headers.contains(ClusterHeader.SENDER)
                 ? " refuses this process, which it knows at another address"

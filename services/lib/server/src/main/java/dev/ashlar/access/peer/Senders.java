@@ -33,8 +33,8 @@ public final class Senders {
     private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     /**
-     * The type of a process. It qualifies the name, since a store and a coordinator on one machine both default to the
-     * host name.
+     * Whether a process is a store or a coordinator. The name alone does not identify a process, since both kinds use
+     * the host name by default, and may run on one machine.
      */
     public enum Kind {
         STORE("store/"),
@@ -73,7 +73,7 @@ public final class Senders {
     }
 
     private final LongSupplier nanos;
-    /** Time of the last refusal of each sender. */
+    /** When each process was last refused for advertising a different address than the one known for its name. */
     private final Map<Sender, Long> refusedNanos = new HashMap<>();
 
     private volatile String own = "";
@@ -98,7 +98,10 @@ public final class Senders {
         return own;
     }
 
-    /** Whether the sender with this identity is admitted. A refusal is recorded for {@link #warnings}. */
+    /**
+     * Whether to accept a request from the process with the given identity, {@code kind/name@address}. False if that
+     * name is known at a different address; the refusal is then recorded for {@link #warnings}.
+     */
     public boolean admits(String statement) {
         Optional<Sender> refused = Sender.parse(statement).filter(this::isKnownElsewhere);
         refused.ifPresent(this::recordRefusal);
@@ -106,7 +109,8 @@ public final class Senders {
     }
 
     /**
-     * Returns a status warning for each sender that was refused in the last five minutes and would still be refused.
+     * Returns a warning for each process that was refused in the last five minutes, and whose advertised address still
+     * differs from the one known for its name.
      */
     public synchronized List<String> warnings() {
         forgetEnded();

@@ -23,7 +23,8 @@ public final class ApiProperties {
      */
     public static Map<String, String> of(Map<String, String> environment) {
         Map<String, String> properties = new LinkedHashMap<>();
-        // Quarkus's URI validation responds with an empty 400. The access filter refuses invalid paths with a reason.
+        // Disable Quarkus's URI validation, whose 400 response has no body. The access filter refuses invalid paths
+        // instead, with an error message.
         properties.put("vertx.disableURIValidation", "true");
         String directory = environment.getOrDefault("ASHLAR_TLS_DIR", "").strip();
         if (!directory.isEmpty()) {

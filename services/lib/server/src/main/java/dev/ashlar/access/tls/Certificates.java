@@ -130,8 +130,9 @@ public final class Certificates implements AutoCloseable {
     }
 
     /**
-     * Makes a server request optional client certificates, issued by the CAs in a file that is reloaded like the
-     * others. Call it after {@link #serveApi}, and for one server only.
+     * Makes a server ask clients for an optional TLS certificate, and verify it against the CAs in the file
+     * {@code authorities}. The file is reloaded when it changes. Call this after {@link #serveApi}, and for one server
+     * only.
      *
      * @throws IOException if the file is missing or invalid
      */
@@ -141,12 +142,15 @@ public final class Certificates implements AutoCloseable {
         clients = Optional.of(opened);
     }
 
-    /** When the certificate in use or one of its chain expires, in seconds since 1970. */
+    /** The earliest expiry time in this process's certificate chain, in seconds since 1970. */
     public double certificateExpiry() {
         return Pem.expiries(current.certificate()).asDoubleStream().min().orElse(Double.NaN);
     }
 
-    /** When the last CA in use expires, in seconds since 1970. During a rotation the old one may expire without harm. */
+    /**
+     * The latest expiry time among the trusted CAs, in seconds since 1970. Earlier ones are ignored, since the old CA
+     * may expire without harm during a rotation.
+     */
     public double caExpiry() {
         return Pem.expiries(current.authority()).asDoubleStream().max().orElse(Double.NaN);
     }
@@ -169,7 +173,10 @@ public final class Certificates implements AutoCloseable {
         return options.setKeyCertOptions(keyOptions).setTrustOptions(TrustOptions.wrap(trust));
     }
 
-    /** Reloads the certificate files. Returns their problems, and logs each problem once. */
+    /**
+     * Reloads the certificate files. Returns error messages for unusable files and for a certificate outside its
+     * validity period, and logs the messages that are new since the last reload.
+     */
     synchronized List<String> refresh(Instant now) {
         List<String> problems = new ArrayList<>();
         try {

@@ -15,9 +15,10 @@ import io.netty.handler.ssl.ResumableX509ExtendedTrustManager;
 /**
  * Trust manager whose CAs can be replaced at run time. Each handshake uses the newest CAs.
  *
- * <p>The JDK checks no certificate when a session is resumed, so Netty has this class check it afterwards. That check
- * can only refuse, and a client with a renewed certificate would offer its old session again and again. So a session
- * with a client certificate is not resumable in TLS 1.3, and only until {@link #endSessions} in TLS 1.2.
+ * <p>The JDK does not verify certificates when a TLS session is resumed, so Netty calls this class to verify them
+ * afterwards. A failure then closes the connection instead of starting a full handshake, so a client that has renewed
+ * its certificate would keep failing with its old session. Sessions with a client certificate are therefore not
+ * resumable in TLS 1.3, and in TLS 1.2 only until the next periodic call of {@link #endSessions}.
  *
  * <p>Thread-safe.
  */
@@ -25,7 +26,10 @@ final class CurrentTrust extends X509ExtendedTrustManager implements ResumableX5
     /** The JDK's authentication type for TLS 1.3, whose cipher suites name no key exchange. */
     private static final String ANY_AUTH_TYPE = "UNKNOWN";
 
-    /** Sessions of TLS 1.2 with a client certificate. The set is weak, since a handshake may never end. */
+    /**
+     * TLS 1.2 sessions with a client certificate, kept so that they can be invalidated once the server has cached them.
+     * The references are weak, so that the session of an unfinished handshake does not leak.
+     */
     private final Set<SSLSession> resumable =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
@@ -74,9 +78,9 @@ final class CurrentTrust extends X509ExtendedTrustManager implements ResumableX5
         if (session.getProtocol().equals("TLSv1.3")) {
             session.invalidate();
         } else {
-            // In TLS 1.2 the server has already announced a session ticket, and would fail to send it for an
-            // invalidated session. A session with a bound value gets an empty ticket instead, and stays in the server's
-            // cache, where it can be invalidated later.
+            // A TLS 1.2 session cannot be invalidated mid-handshake: the server has announced a session ticket, and
+            // would fail to send it. Storing any value in the session makes the JDK send an empty ticket and keep the
+            // session in the server's cache, where it can be invalidated later.
             session.putValue(CurrentTrust.class.getName(), true);
             resumable.add(session);
         }

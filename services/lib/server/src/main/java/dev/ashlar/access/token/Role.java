@@ -1,6 +1,9 @@
 package dev.ashlar.access.token;
 
-/** The access level of a grant. {@code ADMIN} and {@code PEER} are not restricted to a prefix. */
+/**
+ * The access level that a token is granted. {@code READ} and {@code WRITE} apply to a key prefix; {@code ADMIN} and
+ * {@code PEER}, the role of the cluster's own processes, apply to all keys.
+ */
 public enum Role {
     READ,
     WRITE,

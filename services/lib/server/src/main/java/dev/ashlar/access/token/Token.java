@@ -28,7 +28,7 @@ public record Token(String name, List<Grant> grants, Map<String, List<Grant>> ke
     /** A token without any permission. */
     public static final Token NOBODY = new Token("nobody", List.of());
 
-    /** A token without grants for keyspaces. */
+    /** Creates a token that has no keyspace-specific permissions. */
     public Token(String name, List<Grant> grants) {
         this(name, grants, Map.of());
     }
@@ -44,7 +44,10 @@ public record Token(String name, List<Grant> grants, Map<String, List<Grant>> ke
         return new Token(name, Stream.concat(general.stream(), own.stream()).toList());
     }
 
-    /** Returns the keyspace if this token has grants in exactly one. Empty for a cluster administrator, who has all. */
+    /**
+     * Returns the name of the only keyspace that this token may access. Empty if it may access none or several, as a
+     * cluster administrator's token can.
+     */
     public Optional<String> onlyKeyspace() {
         if (grants.isEmpty()) {
             return keyspaces.size() == 1
@@ -55,7 +58,7 @@ public record Token(String name, List<Grant> grants, Map<String, List<Grant>> ke
         return onlyDefault ? Optional.of(DEFAULT) : Optional.empty();
     }
 
-    /** Whether this token may make every client call. */
+    /** Whether this token has administrator rights. The token of the cluster's own processes has them too. */
     public boolean isAdmin() {
         for (Grant grant : grants) {
             if (grant.role() == Role.ADMIN || grant.role() == Role.PEER) {

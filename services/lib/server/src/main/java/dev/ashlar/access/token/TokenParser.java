@@ -145,7 +145,10 @@ final class TokenParser {
         }
     }
 
-    /** Parses the peer tokens, one per line. The first is sent and all are accepted, which allows rotation. */
+    /**
+     * Parses the tokens with which the cluster's processes authenticate to each other, one per line. A process sends
+     * the first token and accepts any of them, which allows rotation.
+     */
     static List<String> peers(byte[] file) throws BadTokenFileException {
         List<String> tokens = new String(file, StandardCharsets.UTF_8)
                 .lines()

@@ -74,7 +74,7 @@ public final class TokenTable {
         return find(sha256(text));
     }
 
-    /** Whether a string is the {@link #proof} of a valid peer token. */
+    /** Whether a string is the hash ({@link #proof}) of a valid token of the cluster's own processes. */
     public boolean isPeerProof(String proof) {
         return proof.matches("[0-9a-f]{64}")
                 && find(HexFormat.of().parseHex(proof)).filter(Token::isPeer).isPresent();

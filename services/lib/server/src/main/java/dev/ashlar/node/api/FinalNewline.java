@@ -8,7 +8,7 @@ import jakarta.ws.rs.ext.Provider;
 import jakarta.ws.rs.ext.WriterInterceptor;
 import jakarta.ws.rs.ext.WriterInterceptorContext;
 
-/** Appends a newline to the JSON responses of REST resources, as the other routes do, since shells read whole lines. */
+/** Appends a newline to the JSON responses of REST resources, since shell tools expect complete lines. */
 @Provider
 public class FinalNewline implements WriterInterceptor {
     @Override
@@ -20,7 +20,7 @@ public class FinalNewline implements WriterInterceptor {
         response.proceed();
     }
 
-    /** Output stream that appends a newline on close, unless the output ends with one, as a relayed response does. */
+    /** Output stream that appends a newline on close, unless the output is empty or already ends with one. */
     private static final class Lines extends FilterOutputStream {
         private boolean isInLine;
 

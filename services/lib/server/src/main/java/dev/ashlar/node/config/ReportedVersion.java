@@ -8,7 +8,7 @@ import dev.ashlar.common.Limits;
 
 /** The version that a process reports: the tag of its image if it knows one, otherwise the version of the build. */
 public final class ReportedVersion {
-    /** Length of the part of a digest that is shown, as in {@code docker images}. */
+    /** Number of characters of an image digest that are shown as the version, as in {@code docker images}. */
     private static final int DIGEST_CHARS = 12;
 
     private ReportedVersion() {}
@@ -22,7 +22,10 @@ public final class ReportedVersion {
                         .orElse("0"));
     }
 
-    /** The tag of an image reference, or else its digest; empty when it has neither. A plain version is returned as it is. */
+    /**
+     * Returns the tag of a container image reference, or else its shortened digest, or else an empty string. A bare
+     * version such as {@code 1.2.0} is returned unchanged.
+     */
     public static String tag(String reference) {
         String[] nameAndDigest = reference.strip().split("@", 2);
         String name = nameAndDigest[0];

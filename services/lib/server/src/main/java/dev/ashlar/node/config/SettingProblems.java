@@ -30,7 +30,7 @@ public final class SettingProblems {
         }
     }
 
-    /** Checks {@code ASHLAR_NAME}. */
+    /** Checks that {@code ASHLAR_NAME} is a valid name for a store or coordinator. */
     public void name(String name) {
         try {
             var unused = new StoreId(name, ANY_DISK);
@@ -39,7 +39,7 @@ public final class SettingProblems {
         }
     }
 
-    /** Checks {@code ASHLAR_COORDINATORS}. */
+    /** Checks that {@code ASHLAR_COORDINATORS} is a list of base URLs, or {@code srv:} followed by a DNS name. */
     public void coordinators(String text) {
         if (text.startsWith(SRV)) {
             text("ASHLAR_COORDINATORS", text.substring(SRV.length()));
@@ -53,7 +53,7 @@ public final class SettingProblems {
         }
     }
 
-    /** Checks {@code ASHLAR_CORS_ORIGINS}. */
+    /** Checks that each entry of {@code ASHLAR_CORS_ORIGINS} is a web origin: scheme, host and optional port. */
     public void origins(List<String> origins) {
         for (String origin : origins) {
             if (!Origins.isOrigin(origin)) {
@@ -62,7 +62,7 @@ public final class SettingProblems {
         }
     }
 
-    /** Checks {@code ASHLAR_ADVERTISE_HOST}. */
+    /** Checks that {@code ASHLAR_ADVERTISE_HOST} is neither blank nor a URL. */
     public void advertiseHost(String host) {
         text("ASHLAR_ADVERTISE_HOST", host);
         if (host.indexOf('/') >= 0) {
@@ -77,7 +77,7 @@ public final class SettingProblems {
         }
     }
 
-    /** Checks a list of host names. */
+    /** Checks that a setting lists only plain host names or IP addresses, without a scheme, port or wildcard. */
     public void hostNames(String name, List<String> hosts) {
         for (String host : hosts) {
             if (!host.strip().matches("[\\w.-]+|\\[[\\p{XDigit}:.]+]")) {
@@ -86,7 +86,10 @@ public final class SettingProblems {
         }
     }
 
-    /** Checks {@code ASHLAR_HEARTBEAT_MS} and {@code ASHLAR_ELECTION_MS}. */
+    /**
+     * Checks that Raft's heartbeat interval and election timeout are in range, and that the timeout is at least three
+     * heartbeat intervals.
+     */
     public void elections(long heartbeatMs, long electionMs) {
         range("ASHLAR_HEARTBEAT_MS", heartbeatMs, 10, 60_000);
         range("ASHLAR_ELECTION_MS", electionMs, 100, 600_000);

@@ -3,9 +3,9 @@ package dev.ashlar.node.job;
 import java.util.Set;
 
 /**
- * The commands {@code gate}, {@code watch} and {@code verify}, which the manifests of earlier versions run around a
- * sync. They succeed without doing anything, since each process waits by itself until it may stop ({@link
- * dev.ashlar.node.stop.SafeStop}).
+ * Stubs for the obsolete commands {@code gate}, {@code watch} and {@code verify}, which older manifests run as
+ * Kubernetes Jobs during an Argo CD sync. They succeed without doing anything, since each process delays its own
+ * shutdown until that is safe ({@link dev.ashlar.node.stop.SafeStop}).
  */
 public final class RetiredJobs {
     private static final Set<String> COMMANDS = Set.of("gate", "watch", "verify");

@@ -1,2 +1,2 @@
-/** Commands of Kubernetes Jobs of earlier versions, which the entry points of store and coordinator still accept. */
+/** Obsolete commands that stores and coordinators accept as no-ops, since Jobs in older manifests still run them. */
 package dev.ashlar.node.job;

@@ -66,7 +66,10 @@ public final class KubernetesApi implements AutoCloseable {
         return send(HttpMethod.GET, path, "");
     }
 
-    /** Sends JSON, which for {@code PATCH} is a merge patch. Fails only when there is no response. */
+    /**
+     * Sends a request with a JSON body, which for {@code PATCH} is a merge patch. Throws only if no response arrives; a
+     * response with an error status is returned.
+     */
     public HttpAnswer send(HttpMethod method, String path, String json) throws IOException, InterruptedException {
         String type = method.equals(HttpMethod.PATCH) ? "application/merge-patch+json" : "application/json";
         return send(method, path, type, json);

@@ -37,7 +37,7 @@ public final class OwnStatefulSet {
     /**
      * Creates the client without sending a request.
      *
-     * @param environment of the process
+     * @param environment the environment variables of the process
      * @param account directory where the service account is mounted
      */
     public OwnStatefulSet(Vertx vertx, ObjectMapper json, Map<String, String> environment, Path account) {
@@ -96,9 +96,9 @@ public final class OwnStatefulSet {
     }
 
     /**
-     * Whether this pod is left from a deleted set, and another set has taken the name, as after a forced sync. The new
-     * set creates no pod while the old pod 0 exists, and does not notice when an old pod ends. So old pods must not
-     * wait for each other. False outside Kubernetes, and when the set cannot be read.
+     * Whether this pod's StatefulSet was deleted and recreated under the same name, as by a forced Argo CD sync. The
+     * new set creates no pod while the old pod 0 exists, and does not notice when an old pod exits. So an old pod must
+     * not delay its shutdown until the others are back. False outside Kubernetes, and when the set cannot be read.
      */
     public boolean isReplaced(String set) throws InterruptedException {
         if (!KubernetesApi.isAvailable(environment, account)) {
@@ -128,8 +128,8 @@ public final class OwnStatefulSet {
     }
 
     /**
-     * The rollout state from the last read of the StatefulSet. A store that is told to stop reads the set at once, so a
-     * new rollout step is noticed promptly.
+     * The target version and progress of the StatefulSet's rolling update, as last read from Kubernetes. Besides
+     * polling, a store reads the set as soon as it is told to stop, so each step of the update is noticed promptly.
      */
     public Optional<RolloutTarget> rollout() {
         return rollout;
@@ -152,7 +152,8 @@ public final class OwnStatefulSet {
     }
 
     /**
-     * Whether the pod's namespace is being deleted. False if it cannot be read, as with the Roles of older manifests.
+     * Whether the pod's namespace is being deleted. False if the API server does not return the namespace, for example
+     * because the RBAC Role of an older manifest does not allow reading it.
      */
     private boolean isNamespaceBeingDeleted(KubernetesApi api) throws IOException, InterruptedException {
         HttpAnswer response = api.get("/api/v1/namespaces/" + api.namespace());
@@ -165,8 +166,8 @@ public final class OwnStatefulSet {
     }
 
     /**
-     * Polls the StatefulSet until the process ends; returns at once outside Kubernetes. Logs a warning when the first
-     * request fails, since a scale-in and a stop of the whole set need the permission to read it.
+     * Polls the StatefulSet until the process exits; returns at once outside Kubernetes. Logs a warning if the first
+     * read fails, since a pod that cannot read its set cannot tell a restart from a scale-in or a shutdown of all pods.
      */
     public void follow(String set) {
         try {

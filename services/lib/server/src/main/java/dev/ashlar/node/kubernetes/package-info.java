@@ -1,2 +1,5 @@
-/** Requests to the API server of Kubernetes, for the safe stop and the coordinators' automatic rollout. */
+/**
+ * Client of the Kubernetes API server. Pods use it to decide when they may shut down, and coordinators to run automatic
+ * rolling upgrades.
+ */
 package dev.ashlar.node.kubernetes;

@@ -10,9 +10,9 @@ import io.smallrye.config.SmallRyeConfig;
 import org.eclipse.microprofile.config.ConfigProvider;
 
 /**
- * Shutdown listener that runs the stop of a service before Quarkus's own shutdown, which closes the API first. Without
- * it the API would be closed while the service still waits or transfers leaderships, and requests that could be served
- * would fail (S6).
+ * Shutdown listener that runs the graceful stop of a store or coordinator before Quarkus closes the HTTP API. The
+ * process thus keeps serving while it waits for permission to stop and transfers its Raft leaderships, so a planned
+ * restart does not fail those requests (promise S6 in docs/architecture.md).
  *
  * <p>Quarkus's shutdown hook waits for its listeners, but only extensions can register them. So this class registers
  * itself through Quarkus's {@code ShutdownRecorder}, as they do.

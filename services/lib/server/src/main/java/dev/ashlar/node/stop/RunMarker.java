@@ -23,7 +23,10 @@ public final class RunMarker {
     private final String process;
     private final String crash;
 
-    /** Marks the directory as in use by this process, which must hold its lock. */
+    /**
+     * Reads any marker file that the previous process left in the data directory, and writes a new one. The caller must
+     * hold the directory's lock.
+     */
     public RunMarker(Path directory, String version) {
         this.file = directory.resolve("running");
         this.process = "the process of version " + version + " that started at "
@@ -35,17 +38,17 @@ public final class RunMarker {
         write(process + " was killed, crashed or lost power");
     }
 
-    /** How the previous process on this disk ended; empty after a planned stop. */
+    /** Describes how the previous process in this data directory crashed; empty after a clean shutdown. */
     public String crash() {
         return crash;
     }
 
-    /** Records that this process ends because of a fault. */
+    /** Writes the reason for a fatal error to the marker file, so that the next start can report it. */
     public void failed(String why) {
         write(process + " exited: " + why);
     }
 
-    /** Records a planned stop. */
+    /** Deletes the marker file on a clean shutdown, so that the next start does not report a crash. */
     public void stopped() {
         try {
             Files.deleteIfExists(file);

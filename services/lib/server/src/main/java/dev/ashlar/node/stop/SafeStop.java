@@ -34,7 +34,7 @@ public final class SafeStop {
 
     private final AtomicBoolean signalled = new AtomicBoolean();
 
-    /** Creates a safe stop whose wait ends with the next SIGTERM to this process. */
+    /** Creates an instance with a signal handler, so that another SIGTERM ends the wait for permission to shut down. */
     public static SafeStop hurriedBySignal() {
         SafeStop stop = new SafeStop();
         Signal.handle(new Signal("TERM"), again -> stop.endWait());
@@ -47,7 +47,7 @@ public final class SafeStop {
     }
 
     /**
-     * Blocks until the process may stop, at most {@code timeoutMs}.
+     * Blocks until the coordinators permit this process to shut down, for at most {@code timeoutMs}.
      *
      * @return whether the permission was given
      */

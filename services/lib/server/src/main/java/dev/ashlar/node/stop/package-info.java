@@ -1,5 +1,5 @@
 /**
- * The safe stop of stores and coordinators: a process stops only when the others can do without it, and before its API
- * closes.
+ * Graceful shutdown ("safe stop") of stores and coordinators: a process that is told to stop keeps serving its API
+ * until the cluster can do without it.
  */
 package dev.ashlar.node.stop;
