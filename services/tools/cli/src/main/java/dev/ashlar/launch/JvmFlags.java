@@ -9,9 +9,10 @@ import java.util.List;
  * <ul>
  *   <li>Heaps are small, and the serial collector has no threads that wake up while idle.
  *   <li>Loaded classes take 40 MiB, so a larger initial metaspace saves two full collections at startup.
- *   <li>Coordinators use only the C1 compiler: their work is light, and recompiling would dominate their first minutes.
- *   <li>A store's objects live for two young collections. Without a high {@code TargetSurvivorRatio}, half of them are
- *       promoted to the old generation just before they die.
+ *   <li>Coordinators use only the C1 compiler: their work is light, and recompiling with C2 would dominate their
+ *       CPU use in the first minutes.
+ *   <li>A store's temporary objects live for two young-generation collections. Without a high
+ *       {@code TargetSurvivorRatio}, half of them are promoted to the old generation just before they die.
  * </ul>
  */
 public final class JvmFlags {

@@ -96,7 +96,7 @@ public record Programs(Path home) {
                 }
             }
         } catch (IOException noFolder) {
-            // A missing directory means a missing executable, which the exception below reports.
+            // Fall through to the "no native executable" error below, which also covers a missing directory.
         }
         throw new NotBuiltException("there is no native executable " + folder + "/" + name + " with " + ROCKSDB
                 + " beside it. " + (release ? "Unpack the release again." : "Run `make native-build` first."));
@@ -126,8 +126,8 @@ public record Programs(Path home) {
     }
 
     /**
-     * Returns the command line of a service's native executable, with the last {@code -Xmx} in {@code options}. The
-     * other JVM options are dropped, since an executable would refuse most of them.
+     * Returns the command line of a service's native executable. Of the JVM options in {@code options}, only the heap
+     * limit (the last {@code -Xmx}) is passed on, since a native executable rejects most others.
      */
     public List<String> nativeCommand(Service service, List<String> options) {
         String heap = options.reversed().stream()

@@ -20,8 +20,9 @@ final class Expiries {
         if (from == to) {
             return true;
         }
-        // If only leases have expired, the key count fell by at least one per revision. This check detects most client
-        // writes without opening a watch, for which etcd would load all those writes into memory.
+        // Each revision caused by a lease expiry deletes at least one key, so if etcd's key count fell by less than the
+        // number of revisions, a client has written. Check this before opening a watch, which would make etcd load all
+        // those writes into memory.
         if (to < from || source.keyCount(from).orElse(0L) - source.keyCount(to).orElse(Long.MAX_VALUE) < to - from) {
             return false;
         }

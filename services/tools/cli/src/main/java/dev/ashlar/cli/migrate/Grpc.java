@@ -138,7 +138,7 @@ final class Grpc implements AutoCloseable {
                 .url(server + "/" + method)
                 .header("te", "trailers")
                 .header("accept-encoding", "identity")
-                // With this header, an etcd member without a leader fails the call instead of hanging.
+                // The "hasleader" header makes an etcd member that has no Raft leader fail the call instead of hanging.
                 .header("hasleader", "true")
                 .post(RequestBody.create(body, TYPE));
         return (token.isEmpty() ? request : request.header("token", token)).build();

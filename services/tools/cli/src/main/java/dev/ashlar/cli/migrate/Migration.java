@@ -34,8 +34,8 @@ import dev.ashlar.common.password.Passwords;
  */
 public final class Migration implements AutoCloseable {
     /**
-     * How long etcd must have no writes before the cutover. This detects clients that still write frequently, but can
-     * miss those that write rarely.
+     * How long the migration waits, to check that clients have stopped writing to etcd, before it opens the keyspace. A
+     * client that writes less often than this can go undetected.
      */
     private static final Duration QUIET = Duration.ofSeconds(1);
 
@@ -73,7 +73,10 @@ public final class Migration implements AutoCloseable {
     private Map<Long, Long> leases = Map.of();
 
     private boolean mayBeOpen;
-    /** etcd's revision at the start of the latest cutover attempt. A client write after it fails the attempt. */
+    /**
+     * etcd's revision when the latest cutover attempt began. If a client writes to etcd after this revision, the
+     * attempt fails and the target keyspace stays closed.
+     */
     private long quietSince;
 
     Migration(Source source, Target target, Map<String, String> passwords, Terminal terminal, Duration quiet) {
@@ -193,8 +196,8 @@ public final class Migration implements AutoCloseable {
     // ---- Checks of the source etcd and the target keyspace
 
     /**
-     * Warns of anything that would keep etcd's clients from using the keyspace. {@code sourceBytes} is the size of the
-     * data, or 0 once it has been copied.
+     * Warns of anything that would keep etcd's clients from using the keyspace. {@code sourceBytes} is the size of
+     * etcd's data, for the quota and disk space checks. Once the data is copied, pass 0 to use the keyspace's size.
      */
     private Readiness checkReadiness(long sourceBytes) throws InterruptedException {
         Status status = target.status(0);
@@ -279,7 +282,10 @@ public final class Migration implements AutoCloseable {
         return ids;
     }
 
-    /** Fails if a client has written to etcd after the cutover. Returns whether leases have expired there since. */
+    /**
+     * Checks that no client has written to the source etcd since the cutover at {@code revision}, and fails otherwise.
+     * Returns true if etcd has since deleted keys because their leases ended, which does not count as a client write.
+     */
     private boolean checkUnmoved(long revision) throws InterruptedException {
         err.println("the keyspace " + target.name() + " was opened at revision " + revision
                 + "; checking that etcd has no later write");
@@ -324,8 +330,8 @@ public final class Migration implements AutoCloseable {
     /** Decides whether an interrupted copy is resumed or restarted, and prints the decision. */
     private boolean continues(Target.Position position) throws InterruptedException {
         long backlog = source.revision() - position.revision();
-        // Skip these checks if etcd's revision is lower than the one already copied, as after a restore of etcd. Copier
-        // reports that as an error later.
+        // A negative backlog means that etcd's revision went backwards, as after a restore from a snapshot. Skip the
+        // checks that read etcd at the copied revision; Copier reports the error later.
         if (backlog >= 0) {
             if (!Copier.canContinue(source, position)) {
                 err.println("etcd has compacted the changes after revision " + position.revision() + "; starting over");
@@ -404,12 +410,12 @@ public final class Migration implements AutoCloseable {
         copier.catchUp();
         quietSince = copier.revision();
         Thread.sleep(quiet);
-        // Changes to leases and users do not advance etcd's revision and would go unnoticed, so read them as late as
-        // possible.
+        // Read etcd's leases and users as late as possible. Granting a lease or changing a user does not advance etcd's
+        // revision, so the migration cannot detect such a change after this read.
         readLeases();
         byte[] auth = checkedAccounts().encoded(hashes);
-        // Copy etcd's latest changes again. Otherwise a key whose lease expired just before the leases were read would
-        // stay in the keyspace forever.
+        // A lease that expired just before readLeases() is not copied, so its keys would never expire in the keyspace.
+        // Catch up with etcd again to copy the deletions of those keys.
         copier.catchUp();
         Target.Position at = new Target.Position(copier.revision(), 0);
         target.clearLeases(id, at);

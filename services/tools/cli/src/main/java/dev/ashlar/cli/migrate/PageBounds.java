@@ -7,10 +7,10 @@ import java.util.Arrays;
  * etcd. Not thread-safe.
  *
  * <ul>
- *   <li>etcd limits a response only by its number of keys, and builds all of it in memory. Large values may follow
- *       small ones, so only {@link #KEYS_MAX} bounds the size.
+ *   <li>etcd limits a response only by its number of keys, and builds all of it in memory. Earlier pages do not
+ *       predict the size of the next values, so the limit never exceeds {@link #KEYS_MAX}.
  *   <li>etcd counts all keys of a range, whatever the limit. Small pages over all remaining keys would be quadratic
- *       work, so the range is restricted to a prefix of the last key.
+ *       work, so the range covers only keys that share a prefix with the last key read, such as {@code /pods/}.
  * </ul>
  */
 final class PageBounds {

@@ -17,7 +17,10 @@ interface Source extends AutoCloseable {
     /** A watch event from etcd: the put or the deletion of one key. */
     record Change(boolean isDeletion, KeyValue key) {}
 
-    /** Consecutive changes from a watch. {@code endsRevision} is false if more changes of the last revision follow. */
+    /**
+     * A batch of consecutive watch events. One etcd revision can change many keys and span several batches:
+     * {@code endsRevision} is false if the revision of the last event continues in the next batch.
+     */
     record Changes(List<Change> changes, boolean endsRevision) {}
 
     /** An etcd watch that streams the changes of all keys. */

@@ -105,8 +105,8 @@ final class SourceIdentity {
     }
 
     private static Evidence evidence(Target target, long revision) throws InterruptedException {
-        // After a migration has finished, stores of release 0.2.0 no longer report the copied etcd revision in this
-        // read. Their keys must be listed through the HTTP API instead.
+        // Detect stores of release 0.2.0: once a migration has finished, their response to keysAfter() lacks the copied
+        // etcd revision. Their keys must be listed through the HTTP API, which has fewer fields to compare.
         if (target.keysAfter(new byte[0]).position().revision() == revision) {
             return Evidence.ALL_FIELDS;
         }
@@ -141,7 +141,8 @@ final class SourceIdentity {
 
     private Optional<String> difference(KeyValue original, KeyValue copy) {
         if (evidence == Evidence.ALL_FIELDS) {
-            // If the key has changed since the cutover, only its create revision can be compared.
+            // If a client has updated the key in Ashlar since the migration, only its create revision must still match
+            // the original in etcd.
             return copy.modRevision() <= revision || copy.createRevision() != original.createRevision()
                     ? original.difference(copy)
                     : Optional.empty();

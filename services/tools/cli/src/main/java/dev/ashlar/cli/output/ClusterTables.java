@@ -38,7 +38,8 @@ public final class ClusterTables {
         ClusterView view = Health.complete(reported);
         Colors colors = Colors.of(terminal);
         PrintStream out = terminal.out();
-        // Scripts parse this output by line and word position, so the summary line goes below the tables, not here.
+        // Scripts parse `ashlar status` by line and word position, so keep the layout of this first line, and print
+        // additional information below the tables.
         out.println("cluster " + text(view.clusterId()) + "   health " + colors.state(text(view.health()))
                 + "   map epoch " + view.mapEpoch() + "   " + source(view));
         List<StoreInfo> stores = list(view.stores());

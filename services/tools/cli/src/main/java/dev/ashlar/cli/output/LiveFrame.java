@@ -87,7 +87,7 @@ public record LiveFrame(List<String> lines, String gist) {
         for (StoreInfo store : view.stores()) {
             StoreLoad load = store.load();
             boolean down = Phase.of(store.phase()) == Phase.DOWN;
-            // Only the coordinator leader reports load metrics.
+            // A store's lag and request rates are known only if the status came from the leading coordinator.
             boolean measured = view.authoritative() && !down && store.lastSeenMsAgo() >= 0;
             rows.add(List.of(
                     ClusterTables.text(store.name()),
