@@ -25,7 +25,7 @@ final class Advice {
         }
         ErrorCode code = failure.known().get();
         return failure.status() == 0
-                // The client rejected the request without sending it.
+                // No HTTP status: the client library found the request invalid and did not send it.
                 ? new CliException(ExitCode.USAGE, failure.detail())
                 : new CliException(ExitCode.of(code), with(failure.getMessage(), advice(code)));
     }

@@ -38,7 +38,7 @@ final class PipeReader {
         } catch (InterruptedException ending) {
             Thread.currentThread().interrupt();
         } catch (Throwable unsupported) {
-            // Without poll(2), the next write detects the closed pipe.
+            // poll(2) is unavailable, so a closed output pipe is noticed only when the command next writes to it.
         }
     }
 
@@ -52,8 +52,9 @@ final class PipeReader {
     }
 
     /**
-     * Polls standard output for a hang-up. The native and the JVM variant both pass a {@code struct pollfd { int fd;
-     * short events; short revents; }} that requests no events.
+     * Uses {@code poll(2)} to check whether the reader of standard output has closed the pipe. The argument, a
+     * {@code struct pollfd { int fd; short events; short revents; }}, leaves {@code events} at 0, since the kernel
+     * always reports errors and hang-ups.
      */
     private static boolean poll() throws Throwable {
         boolean isNative = System.getProperty("org.graalvm.nativeimage.imagecode") != null;
@@ -80,7 +81,8 @@ final class PipeReader {
             CIntPointer output = StackValue.get(2 * Integer.BYTES);
             output.write(0, STANDARD_OUTPUT);
             output.write(1, 0);
-            // revents is the upper half of the second int, since both supported architectures are little-endian.
+            // struct pollfd is accessed as two ints: fd, then the shorts events and revents (the result). The supported
+            // CPUs are little-endian, so revents is the upper half of the second int.
             return poll(output, 1, 0) > 0 ? output.read(1) >>> Short.SIZE : 0;
         }
 

@@ -47,7 +47,7 @@ public final class Session {
      */
     private Context context;
 
-    /** Reads the global options. {@code --keyspace} is a usage error unless the command {@code usesKeyspace}. */
+    /** Reads the global options. If {@code usesKeyspace} is false, passing {@code --keyspace} is a usage error. */
     Session(Terminal terminal, Given given, boolean usesKeyspace) {
         if (given.has("--keyspace") && !usesKeyspace) {
             throw new CliException(
@@ -135,7 +135,7 @@ public final class Session {
         return keyspace.orElse("default");
     }
 
-    /** Base URLs of the stores. */
+    /** Base URLs of the servers that the command connects to, as set with {@code --endpoint}, for example. */
     public List<URI> endpoints() {
         return Endpoints.parse(setting("--endpoint", context().endpoint(), "ASHLAR_ENDPOINT", DEFAULT_ENDPOINT));
     }
@@ -247,8 +247,8 @@ public final class Session {
             return asked;
         }
         // The coordinators' advertised addresses often work only inside the cluster, so prefer ASHLAR_COORDINATOR if it
-        // points to the same cluster. Never fall back to the default address: anybody could listen there and receive
-        // the token.
+        // belongs to the same cluster as the endpoint. Do not try DEFAULT_COORDINATOR here: an unrelated process could
+        // be listening there, and would receive the user's bearer token.
         if (!variable.isEmpty() && context().endpoint().isEmpty()) {
             ApiClient near = coordinatorsAt(variable);
             if (isOf(cluster, near)) {

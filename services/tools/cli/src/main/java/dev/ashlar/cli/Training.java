@@ -46,7 +46,7 @@ final class Training {
     private static void serve(ServerSocket server) {
         while (true) {
             try (Socket socket = server.accept()) {
-                // One read consumes the whole HTTP request, since the training commands send only small requests.
+                // This stub server only receives small HTTP requests, so a single read consumes the whole request.
                 int unused = socket.getInputStream().read(new byte[1 << 13]);
                 socket.getOutputStream().write(RESPONSE);
             } catch (IOException ended) {

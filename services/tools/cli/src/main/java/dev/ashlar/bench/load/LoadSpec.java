@@ -3,11 +3,12 @@ package dev.ashlar.bench.load;
 import java.time.Duration;
 
 /**
- * The parameters of one run.
+ * The parameters of one benchmark run. {@link Workload#LOAD} ignores {@code warmUp} and {@code counted}: it is measured
+ * from its first write to its last.
  *
  * @param clients operations in flight at any time, 1..{@value #CLIENTS_MAX}
  * @param warmUp time before the measurement; responses that arrive in it are not counted
- * @param counted duration of the measurement; {@link Workload#LOAD} ignores both durations and is measured whole
+ * @param counted duration of the measurement
  * @param threads selector threads, 1..16; clients are distributed evenly
  * @param timeout time after which an operation without a response fails and its connection is closed
  * @param seed random seed for choosing keys and values; use the same for all targets that are compared

@@ -10,7 +10,8 @@ public interface Observer {
     Observer NONE = (client, outcome, endNanos) -> {};
 
     /**
-     * Called when an operation ends with an {@link Outcome}. {@code client} still holds its key, kind and start time.
+     * Called when a benchmark operation ends, with its {@link Outcome} code. During the call, the operation's key, kind
+     * and start time can be read from {@code client}.
      */
     void finished(Client client, int outcome, long endNanos);
 }

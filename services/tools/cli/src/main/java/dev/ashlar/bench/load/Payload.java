@@ -47,8 +47,9 @@ public final class Payload {
     }
 
     /**
-     * Generates keys in groups of {@value #GROUP} that share a shard, for transactions. A key is the prefix, the
-     * group's number in braces, and its position in the group. Group i starts at key index {@code i * GROUP}.
+     * Generates keys for transactions, in groups of {@value #GROUP} that share a shard. For example,
+     * {@code prefix{007}2} is key 2 of group 7; the hash tag in braces determines the shard. Group i starts at key
+     * index {@code i * GROUP}.
      */
     public static Payload grouped(String prefix, int groups, int keyBytes, int valueBytes, long seed) {
         int digits = keyBytes - prefix.length() - "{}n".length();

@@ -58,7 +58,8 @@ public final class ProcessStat {
      */
     static double cpuSeconds(String stat) {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).trim().split(" ", -1);
-        // Field 3 (state) is the first after the name: utime is field 14, stime field 15.
+        // In proc(5), user and system CPU time are fields 14 and 15. The array starts at field 3, after the process
+        // name, so their indexes are 11 and 12.
         return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / TICKS_PER_SECOND;
     }
 

@@ -33,9 +33,9 @@ public interface Target extends AutoCloseable {
     /** Sends the benchmark requests of one event loop, and manages that loop's connections to the servers. */
     interface Lane {
         /**
-         * Sends the next request of {@code client}'s operation. I/O errors are not thrown: {@link Loop#completed} is
-         * always called exactly once. It may be called synchronously only for a failure, since a success would start
-         * the next operation and recurse without bound.
+         * Sends the next request of {@code client}'s operation, and reports the result, even an I/O error, by calling
+         * {@link Loop#completed} exactly once. A success must not be reported before this method returns: the loop
+         * would immediately submit the next request, and recurse without bound.
          */
         void submit(Client client);
     }

@@ -13,7 +13,8 @@ final class Assignments {
     private final Map<String, Assigned> byName;
 
     /**
-     * Collects assignments in {@code byName}, an empty map whose iteration order determines the order of the import.
+     * Creates a collector that stores name=value pairs in {@code byName}, which must be empty. The keys are imported in
+     * that map's iteration order.
      */
     Assignments(Items items, Map<String, Assigned> byName) {
         this.items = items;

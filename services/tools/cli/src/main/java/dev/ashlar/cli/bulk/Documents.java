@@ -29,7 +29,7 @@ final class Documents {
     private boolean ended;
     /** The number of keys according to the field {@code count} in etcdctl's JSON output. */
     private String count = "0";
-    /** Whether the input's top-level JSON object has fields that etcd's range response does not have. */
+    /** Whether input that is being parsed as etcdctl's JSON output has a top-level field that etcdctl never writes. */
     private boolean hasForeignFields;
 
     /** Detects the format and reads up to the first document. The stream must support {@code mark}. */

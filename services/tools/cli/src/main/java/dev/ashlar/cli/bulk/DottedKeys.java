@@ -72,8 +72,8 @@ final class DottedKeys {
     }
 
     /**
-     * Appends a child's name to its parent's key with a dot. As in Quarkus, the name {@code ~} yields the parent's key
-     * unchanged. As in Spring, a name in square brackets is appended without a dot.
+     * Builds the property name of a nested YAML or JSON entry: parent {@code a} and name {@code b} give {@code a.b}.
+     * The name {@code ~} gives just {@code a}, as in Quarkus, and {@code [b]} gives {@code a[b]}, as in Spring.
      */
     private static String joined(String parent, String name) {
         if (name.equals("~")) {

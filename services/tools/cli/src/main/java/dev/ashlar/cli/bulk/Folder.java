@@ -66,7 +66,8 @@ final class Folder {
         }
         Path real = entry.toRealPath();
         if (!real.startsWith(root)) {
-            // Without this check, a symlink committed to a repository could publish any file of the importing machine.
+            // Reject symlinks that point outside the imported folder. Otherwise, anyone who can commit to an imported
+            // repository could have any file of this machine copied into the store.
             items.reject(nextPlace(), key, "the symbolic link leads out of the folder");
         } else if (isHidden(real)) {
             items.reject(nextPlace(), key, "the symbolic link leads to a hidden name");

@@ -30,7 +30,10 @@ public final class ImportSource implements AutoCloseable {
         PROPERTIES,
         YAML,
         NESTED_JSON,
-        /** YAML or nested JSON, when the file name does not say which. Text that begins with a brace is JSON. */
+        /**
+         * Input that may be YAML or nested JSON, since its file name does not indicate the format. It is parsed as JSON
+         * if it begins with a brace, and as YAML otherwise.
+         */
         NESTED
     }
 

@@ -53,8 +53,8 @@ final class JavaProperties {
                 }
             }
         }
-        // Java also accepts a space between key and value, so any text would parse as properties, even the error page
-        // of a failed download.
+        // Require at least one = or : in the file. Properties.load also accepts a space between key and value, so it
+        // would parse any text, even an error page saved by a failed download.
         if (!assignments.isEmpty() && !SEPARATOR.matcher(text).find()) {
             throw new IOException("it is not a .properties file: no line has = or :");
         }

@@ -28,7 +28,10 @@ final class JsonExport {
     private final Items items;
     /** Whether any JSON object read so far has a {@code key} field. Otherwise the input is not a key-value export. */
     private boolean recognized;
-    /** Whether any item so far has a value or is a delete. Detects exports made with {@code --keys-only}. */
+    /**
+     * Whether any item read so far has a value or is a delete. If none does by the end of the input, the export was
+     * probably made with {@code --keys-only}, and importing it would write empty values.
+     */
     private boolean hasValues;
 
     private JsonExport(Documents documents, Items items) {
@@ -150,8 +153,9 @@ final class JsonExport {
         }
         byte[] value = base64(key, "value", item.path("value"));
         if (value != null && !item.has("op") && ValuePreview.text(value) == null) {
-            // An item without "op" is probably handwritten. If its "value" decodes to binary data, the author most
-            // likely meant plain text that happens to be valid base64.
+            // Exports include the field "op", so an item without it is probably handwritten. Reject it if "value"
+            // decodes to binary data: the author likely meant plain text, such as "test", that happens to be valid
+            // base64.
             reject(key, "`value` is base64, and this one does not decode to text. " + PLAIN_TEXT);
         } else if (value != null) {
             items.put(documents.place(), key, value, fields);
@@ -195,8 +199,8 @@ final class JsonExport {
     /** Decodes a base64 field. If it is invalid, rejects the item and returns null. */
     private byte[] base64(String key, String field, JsonValue text) {
         if (!text.isText() && !text.isNull() && !text.equals(JsonValue.NOTHING)) {
-            // A base64 field must be a JSON string. Otherwise an object would be stored as an empty value, and 8080 or
-            // true would be decoded as base64.
+            // Reject non-strings before decoding: asText() would turn a JSON object into an empty string, and the
+            // literals 8080 or true into text that happens to be valid base64.
             reject(key, "`" + field + "` must be a JSON string in base64. " + PLAIN_TEXT);
             return null;
         }

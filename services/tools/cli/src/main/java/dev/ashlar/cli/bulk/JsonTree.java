@@ -51,7 +51,7 @@ final class JsonTree {
             throw new IOException(
                     "it ends before its last quote or bracket is closed, so it may have been cut short", cut);
         } catch (JsonProcessingException invalid) {
-            // Jackson's message would quote the text, which may be a secret.
+            // Report only the error's position: Jackson's message quotes the input, which may contain secrets.
             throw new IOException(
                     "it is not valid JSON at line " + parser.currentLocation().getLineNr() + ", column "
                             + parser.currentLocation().getColumnNr()

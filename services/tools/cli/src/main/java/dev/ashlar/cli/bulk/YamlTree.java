@@ -117,7 +117,8 @@ final class YamlTree {
             }
             return target;
         }
-        // While a redefined anchor is being parsed, aliases must not resolve to its earlier definition.
+        // YAML allows an anchor name to be reused. Forget its previous node, so that the cyclic alias in "&a [*a]" is
+        // rejected instead of resolving to an earlier &a.
         anchors.remove(event.getAnchor());
         Tree node;
         if (event instanceof ScalarEvent scalar) {
