@@ -34,7 +34,10 @@ public class Bodies {
         reader.read(request, bytesMax, whole, refused);
     }
 
-    /** For a route that streams its request body: throws if the body is compressed or partial. */
+    /**
+     * Throws if the request declares a compressed body ({@code Content-Encoding}) or a partial one
+     * ({@code Content-Range}). A route that streams its body must call this itself.
+     */
     public void check(HttpServerRequest request) {
         BodyForm.refusal(request).ifPresent(refused -> {
             throw refused;

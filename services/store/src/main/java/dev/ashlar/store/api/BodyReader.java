@@ -27,10 +27,11 @@ import dev.ashlar.common.memory.Resource;
  *   <li>A Content-Length above the limit is refused before a byte is read, and a chunked body as soon as it exceeds the
  *       limit.
  *   <li>Memory for the body and its parsed form is reserved first, and stays reserved until the response ends. If none
- *       is free, the request waits. A chunked body reserves chunk by chunk; if that fails, it waits for its largest
- *       possible size.
- *   <li>A slow body releases the memory for the bytes that have not arrived, and reserves it again chunk by chunk. If
- *       that fails, the request waits while it holds memory, so only the timeout of that wait prevents a deadlock.
+ *       is free, the request waits. For a body of unknown length, memory is reserved as each chunk arrives; if that
+ *       fails, the request waits until there is enough for a body at the size limit.
+ *   <li>If the client uploads slowly, the memory for the bytes that have not arrived is released, and reserved again as
+ *       they arrive. If that fails, the request waits while it holds memory. Such requests can block each other until
+ *       one of them times out.
  *   <li>If the body ends early or the client disconnects, the memory is released and neither callback is called.
  * </ol>
  *
@@ -58,8 +59,9 @@ public final class BodyReader {
     private static final long PACE_MS = 500;
 
     /**
-     * An upload counts as making progress only when the received body has grown by more than 1/512. Otherwise a client
-     * could keep a large memory reservation by sending a trickle of bytes.
+     * An upload counts as making progress each time its received size grows by more than 1/512, such as 2 KiB after the
+     * first MiB. An upload without progress can be aborted to free its memory. If every byte counted, a client could
+     * hold that memory by sending a trickle.
      */
     private static final int PROGRESS_DIVISOR = 512;
 
@@ -218,8 +220,9 @@ public final class BodyReader {
         private void awaitRest() {
             memory.keep();
             if (length == 0) {
-                // Release the body's memory reservation. While the request waits for a larger one, the chunks received
-                // so far count against the separate memory budget for queued requests.
+                // A body of unknown length has outgrown its memory reservation. Release the reservation before waiting
+                // for a larger one, so that two uploads cannot block each other. Meanwhile, the bytes already received
+                // count against the separate budget for queued requests.
                 memory.resize(0);
             }
             await((long) copies * (length == 0 ? bytesMax : length) - memory.amount(), rest -> {

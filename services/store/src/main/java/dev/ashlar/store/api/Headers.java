@@ -69,7 +69,10 @@ public final class Headers {
         }
     }
 
-    /** Appends a value's Content-Type and sandbox headers to a raw response head, each after a line break. */
+    /**
+     * Appends a stored value's Content-Type header to HTTP response headers that are built as text. If a browser might
+     * execute that type, also appends headers that disable scripts. Writes CRLF before each header.
+     */
     public static void valueType(StringBuilder head, String contentType) {
         head.append("\r\ncontent-type: ").append(contentType);
         if (!INERT.contains(contentType)) {

@@ -64,7 +64,10 @@ public final class JsonText {
         }
     }
 
-    /** Writes the fields of an error that is part of a batch or a stream, and so has no status line of its own. */
+    /**
+     * Writes an error's {@code code} and {@code detail} as JSON fields. Used inside a batch or streamed response, where
+     * an individual failure cannot be reported by the HTTP status.
+     */
     public static void error(JsonGenerator json, ErrorCode code, String detail) throws IOException {
         json.writeStringField("code", code.code());
         json.writeStringField("detail", detail);

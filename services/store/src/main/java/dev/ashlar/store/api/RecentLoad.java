@@ -43,7 +43,10 @@ public class RecentLoad {
         within[time].increment();
     }
 
-    /** Samples the request counters, and returns the rates and latency over the last ten samples. */
+    /**
+     * Takes a snapshot of the request counters, and returns the request rates and latency over the period spanned by
+     * the last ten calls of this method.
+     */
     public synchronized StoreLoad now() {
         return at(System.nanoTime());
     }

@@ -111,7 +111,8 @@ public final class PeerRules {
         }
         String sender = request.getHeader(SENDER);
         if (isOtherCluster(named, sender == null || BOOTSTRAP.equals(request.path()) ? "" : sender)) {
-            // Close the connection: behind a Kubernetes Service, only a new one can reach another pod.
+            // Close the connection of a refused sender, so that its retry opens a new one, which a Kubernetes Service
+            // may route to a different pod.
             request.response()
                     .putHeader(CLUSTER, ClusterHeader.OTHER)
                     .putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
@@ -131,10 +132,11 @@ public final class PeerRules {
     }
 
     /**
-     * Opens a request to a peer, resolving its host name off the event loop. Connections are pooled by IP address, so a
-     * pod that restarts with a new address is reached.
+     * Opens a request to a peer, resolving its host name off the event loop. Connections are pooled by IP address, not
+     * by name, so requests follow a pod that restarts with a new address.
      *
-     * @param then continuation that gets the future of the opened request, without a thread switch in between
+     * @param then callback that sends the request. It gets the result of {@code client.request} immediately, on the
+     *     thread that made that call
      */
     public <T> Future<T> open(
             HttpClient client, RequestOptions request, Function<Future<HttpClientRequest>, Future<T>> then) {
@@ -162,15 +164,15 @@ public final class PeerRules {
                             open -> open.response().onSuccess(response -> checkFallback(host, address, response)))
                     : opened;
         } catch (IllegalStateException closed) {
-            // During shutdown, the HTTP client may be closed while requests are still being served.
+            // Vert.x throws if the HTTP client is already closed, as during shutdown. Report that as a failed request.
             return Future.failedFuture(closed);
         }
     }
 
     /**
-     * Checks a cached IP address that is still in use because DNS failed. A response with this cluster's id confirms
-     * the address, and a refusal by another cluster rejects it. A proxy's response does neither, since the right peer
-     * may be restarting behind the proxy.
+     * While DNS is down, uses a response to decide whether a peer's last known IP address is still valid. The address
+     * is confirmed if the response has this cluster's id, and rejected if another cluster refused the request. An error
+     * from a proxy proves nothing, since the right peer may be restarting behind the proxy.
      */
     private void checkFallback(String host, InetAddress address, HttpClientResponse response) {
         if (Responses.isOfOtherCluster(response.headers())) {

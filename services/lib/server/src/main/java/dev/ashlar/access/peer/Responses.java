@@ -51,8 +51,8 @@ public final class Responses {
     }
 
     /**
-     * Explains why a peer {@linkplain #isOfOtherCluster refused a request as foreign}: it belongs to another cluster,
-     * or knows this process at another address. The text follows the peer's address in an error message.
+     * Returns the end of the error message for a peer that {@linkplain #isOfOtherCluster refused a request}, such as "
+     * belongs to another cluster". The caller puts the peer's address in front.
      */
     public static String describeOtherCluster(MultiMap headers) {
         return headers.contains(ClusterHeader.SENDER)
@@ -60,20 +60,23 @@ public final class Responses {
                 : " belongs to another cluster";
     }
 
-    /** Whether a response has the media type of Ashlar's errors, which some gateways use too. */
+    /**
+     * Whether the Content-Type is {@code application/problem+json}, as in Ashlar's error responses. This alone does not
+     * prove that Ashlar sent the response, since some gateways use the same type.
+     */
     public static boolean isProblem(MultiMap headers) {
         String type = headers.get(HttpHeaders.CONTENT_TYPE);
         return type != null && type.startsWith(ProblemAnswer.MEDIA_TYPE);
     }
 
-    /** The reason to report for a response that does not come from an Ashlar process. */
+    /** Returns the error message for a request to which a proxy or another program responded instead of the peer. */
     public static String describeProxy(int status) {
         return "a proxy or another program responded with status " + status;
     }
 
     private static boolean hasErrorCode(MultiMap headers, Buffer body) {
-        // A response to HEAD has a Content-Length but no body, so its media type alone must identify it as Ashlar's.
-        // Mistaking a proxy's response for Ashlar's is harmless here, since HEAD changes nothing.
+        // A response to HEAD has no body in which to look for Ashlar's error code, so only its Content-Type is checked.
+        // A proxy's error may then pass for a refusal by Ashlar, which is harmless: HEAD is safe to retry.
         String length = headers.get(HttpHeaders.CONTENT_LENGTH);
         boolean isOfHead = body.length() == 0 && length != null && !length.equals("0");
         return isProblem(headers) && (isOfHead || body.toString().contains(ProblemAnswer.TYPE));

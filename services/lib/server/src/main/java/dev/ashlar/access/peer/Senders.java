@@ -73,7 +73,10 @@ public final class Senders {
     }
 
     private final LongSupplier nanos;
-    /** When each process was last refused for advertising a different address than the one known for its name. */
+    /**
+     * Peers that were refused for advertising an unexpected address, each with the time of its last refusal in
+     * nanoseconds.
+     */
     private final Map<Sender, Long> refusedNanos = new HashMap<>();
 
     private volatile String own = "";

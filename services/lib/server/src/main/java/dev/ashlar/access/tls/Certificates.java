@@ -125,7 +125,8 @@ public final class Certificates implements AutoCloseable {
      * Configures the API server with the certificate and the CAs, and moves its handshakes to Vert.x's internal pool.
      */
     public void serveApi(HttpServerOptions options) {
-        // A handshake takes over a millisecond. After a failover, thousands would hold up Raft on the event loop.
+        // Run TLS handshakes on worker threads. Each takes over a millisecond, so thousands of clients reconnecting
+        // after a failover would block the event loops, which also carry Raft traffic.
         withKeysAndTrust(options).setSslEngineOptions(new JdkSSLEngineOptions().setUseWorkerThread(true));
     }
 

@@ -8,8 +8,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
- * Key manager whose certificate can be replaced at run time. New handshakes use the newest certificate. A handshake in
- * progress keeps the previous one, since each alias includes the certificate's generation number.
+ * Key manager whose certificate can be replaced at run time. New TLS handshakes use the newest certificate.
+ *
+ * <p>During a handshake, the JDK first chooses an alias, then fetches the key and the certificate by that alias. The
+ * alias includes a version number, so the two match even if the certificate is replaced between these calls.
  *
  * <p>Thread-safe.
  */

@@ -23,12 +23,16 @@ import io.netty.handler.ssl.ResumableX509ExtendedTrustManager;
  * <p>Thread-safe.
  */
 final class CurrentTrust extends X509ExtendedTrustManager implements ResumableX509ExtendedTrustManager {
-    /** The JDK's authentication type for TLS 1.3, whose cipher suites name no key exchange. */
+    /**
+     * The {@code authType} argument for verifying the certificate of a resumed session. It normally names the key
+     * exchange algorithm; the JDK itself passes this placeholder for TLS 1.3.
+     */
     private static final String ANY_AUTH_TYPE = "UNKNOWN";
 
     /**
-     * TLS 1.2 sessions with a client certificate, kept so that they can be invalidated once the server has cached them.
-     * The references are weak, so that the session of an unfinished handshake does not leak.
+     * TLS 1.2 sessions with a client certificate. {@link #endSessions} invalidates them periodically, so that a client
+     * cannot keep resuming a session with an outdated certificate. The references are weak, so that the session of an
+     * unfinished handshake does not leak.
      */
     private final Set<SSLSession> resumable =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));

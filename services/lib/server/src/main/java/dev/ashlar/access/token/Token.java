@@ -37,7 +37,8 @@ public record Token(String name, List<Grant> grants, Map<String, List<Grant>> ke
     public Token in(String keyspace) {
         List<Grant> general = keyspace.equals(DEFAULT) || isAdmin() ? grants : List.of();
         List<Grant> own = keyspaces.getOrDefault(keyspace, List.of());
-        // No stream in the common case: this runs twice per request, and a stream would add 3 % to its cost.
+        // Usually one of the two lists is empty, so skip Stream.concat. This method runs twice per request, and the
+        // stream would make a request 3 % more expensive.
         if (general.isEmpty() || own.isEmpty()) {
             return new Token(name, own.isEmpty() ? general : own);
         }
@@ -45,8 +46,8 @@ public record Token(String name, List<Grant> grants, Map<String, List<Grant>> ke
     }
 
     /**
-     * Returns the name of the only keyspace that this token may access. Empty if it may access none or several, as a
-     * cluster administrator's token can.
+     * If this token may access exactly one keyspace, returns its name. Otherwise returns empty, for example for a
+     * cluster administrator, who may access all keyspaces.
      */
     public Optional<String> onlyKeyspace() {
         if (grants.isEmpty()) {

@@ -64,7 +64,10 @@ public final class TokenTable {
         return both;
     }
 
-    /** An object unique to this table. Caches compare it to detect a reload without keeping the table alive. */
+    /**
+     * Returns a marker object that identifies this table. A cache of token lookups stores the marker, and knows that
+     * the tokens were reloaded when it differs. Storing the table itself would prevent its garbage collection.
+     */
     public Object edition() {
         return edition;
     }
@@ -74,7 +77,10 @@ public final class TokenTable {
         return find(sha256(text));
     }
 
-    /** Whether a string is the hash ({@link #proof}) of a valid token of the cluster's own processes. */
+    /**
+     * Whether {@code proof} is the SHA-256, in hex, of a valid peer token: a secret with which stores and coordinators
+     * authenticate to each other.
+     */
     public boolean isPeerProof(String proof) {
         return proof.matches("[0-9a-f]{64}")
                 && find(HexFormat.of().parseHex(proof)).filter(Token::isPeer).isPresent();

@@ -14,7 +14,8 @@ public class FinalNewline implements WriterInterceptor {
     @Override
     public void aroundWriteTo(WriterInterceptorContext response) throws IOException {
         if (response.getMediaType() != null && response.getMediaType().isCompatible(MediaType.APPLICATION_JSON_TYPE)) {
-            // Quarkus closes the stream within proceed(), so nothing can be written afterwards.
+            // Wrap the stream to add the newline on close. Writing it after response.proceed() would be too late, since
+            // Quarkus has closed the stream by then.
             response.setOutputStream(new Lines(response.getOutputStream()));
         }
         response.proceed();

@@ -92,7 +92,7 @@ public final class KubernetesApi implements AutoCloseable {
                 .setPort(port())
                 .setURI(path)
                 .setTimeout(TIMEOUT_MS)
-                // Vert.x would omit the brackets of an IPv6 address.
+                // Set the Host header explicitly: Vert.x would omit the brackets around an IPv6 address.
                 .putHeader("Host", NetUtil.toSocketAddressString(host(environment), port()))
                 .putHeader("Accept", "application/json")
                 .putHeader("Content-Type", type)

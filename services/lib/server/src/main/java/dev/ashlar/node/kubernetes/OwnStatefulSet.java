@@ -96,9 +96,11 @@ public final class OwnStatefulSet {
     }
 
     /**
-     * Whether this pod's StatefulSet was deleted and recreated under the same name, as by a forced Argo CD sync. The
-     * new set creates no pod while the old pod 0 exists, and does not notice when an old pod exits. So an old pod must
-     * not delay its shutdown until the others are back. False outside Kubernetes, and when the set cannot be read.
+     * Whether this pod's StatefulSet was deleted and recreated under the same name, as by a forced Argo CD sync. False
+     * outside Kubernetes, and when the set cannot be read.
+     *
+     * <p>If so, this pod must shut down without waiting for stopped peers to restart, which could deadlock: the new set
+     * creates no pod while the old pod with ordinal 0 exists, and does not notice when an old pod exits.
      */
     public boolean isReplaced(String set) throws InterruptedException {
         if (!KubernetesApi.isAvailable(environment, account)) {
@@ -115,8 +117,8 @@ public final class OwnStatefulSet {
     }
 
     /**
-     * Whether the StatefulSet controller has counted the set's pods and found none. The controller adopts orphaned pods
-     * before it counts, so no existing pod will join the set later.
+     * Whether a StatefulSet's status reports zero pods. A running pod that sees this belongs to a deleted set of the
+     * same name. It will not be adopted later, since Kubernetes adopts orphaned pods before it writes the status.
      */
     public static boolean ownsNoPod(JsonNode set) {
         return set.at("/status/observedGeneration").asLong() > 0
@@ -128,8 +130,9 @@ public final class OwnStatefulSet {
     }
 
     /**
-     * The target version and progress of the StatefulSet's rolling update, as last read from Kubernetes. Besides
-     * polling, a store reads the set as soon as it is told to stop, so each step of the update is noticed promptly.
+     * The target version and progress of the StatefulSet's rolling update, as last read from Kubernetes. The value is
+     * refreshed every ten seconds, and also when this store is told to stop, since that may mean that the update has
+     * reached its pod.
      */
     public Optional<RolloutTarget> rollout() {
         return rollout;
@@ -183,7 +186,7 @@ public final class OwnStatefulSet {
     private boolean poll(String set, boolean warns) throws InterruptedException {
         try {
             return replicas(set, false).isPresent();
-            // Vert.x throws a RuntimeException while the process shuts down.
+            // Catch RuntimeException too: Vert.x throws one if a request is made while the process shuts down.
         } catch (IOException | RuntimeException unreadable) {
             rollout = Optional.empty();
             LOG.logf(

@@ -24,8 +24,8 @@ public final class SafeStop {
     private static final long POLL_INTERVAL_MS = 500;
 
     /**
-     * Asks the coordinators for permission to stop. If they are unreachable, the result lists that as a reason not to
-     * stop.
+     * Callback that asks the coordinators whether this process may shut down. If they are unreachable, it returns a
+     * denial with that reason instead of throwing.
      */
     @FunctionalInterface
     public interface Question {
