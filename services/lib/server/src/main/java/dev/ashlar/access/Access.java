@@ -214,8 +214,8 @@ public final class Access implements AutoCloseable {
 
     /**
      * Whether a process may use the Raft port, given the hash of the peer token that it sent ({@link #peerProof}).
-     * Releases before data format 3 send no hash, so none is required until the upgrade to that format has been
-     * finalized, which rules out such releases.
+     * Older releases send no hash, and may be running during a rolling upgrade. The hash is therefore required only
+     * once the whole cluster uses data format 3 or later, which those releases do not support.
      *
      * @param dataFormat the data format version that is in effect for the whole cluster
      */
@@ -224,8 +224,8 @@ public final class Access implements AutoCloseable {
     }
 
     /**
-     * Returns the checks that keep HTTP requests between stores and coordinators within one cluster. {@link #request},
-     * {@link #exchange} and the {@link #filter} apply them.
+     * Returns the rules for HTTP requests between stores and coordinators, such as refusing a request that carries
+     * another cluster's id. {@link #request}, {@link #exchange} and the {@link #filter} apply them.
      */
     public PeerRules peers() {
         return peers;

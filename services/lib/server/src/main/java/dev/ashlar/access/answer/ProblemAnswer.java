@@ -162,8 +162,8 @@ public final class ProblemAnswer {
     }
 
     /**
-     * Whether the request body is known to be small. With {@code Expect: 100-continue} its size is unknown, since the
-     * client may or may not send it after an error response.
+     * Whether the request body is known to be under 100,000 bytes, and so is cheap to read and discard. False with
+     * {@code Expect: 100-continue}, since such a client may or may not send its body after an error response.
      */
     private static boolean hasSmallBody(HttpServerRequest request) {
         if (request.headers().contains(HttpHeaders.TRANSFER_ENCODING)

@@ -39,7 +39,10 @@ public final class UnroutedRequests {
                 routing.request(), status == 404 ? nothingHere(routing.request()) : notValid(routing.failure()));
     }
 
-    /** The 404 error for an unknown path. Clients distinguish it from a missing key by its message. */
+    /**
+     * The 404 error for an unknown path. A missing key also gets 404, so clients tell the two apart by the error
+     * message.
+     */
     public static ApiException nothingHere(HttpServerRequest request) {
         return new ApiException(
                 ErrorCode.NOT_FOUND,

@@ -90,14 +90,15 @@ public final class CallPath {
     }
 
     /**
-     * Returns the metrics label {@code kind} of a request. If the path does not support the HTTP method, the result is
-     * the label that all its supported methods share, or {@code OTHER} if their labels differ.
+     * Returns the metrics label {@code kind} of a request. A request with an unsupported HTTP method is labelled by its
+     * path: {@code PUT /v1/txn} counts as {@code TXN}. If the path has several kinds, as a key's path does, such a
+     * request counts as {@code OTHER}.
      */
     public static Kind kind(String method, String path) {
         CallPath known = at(path);
         if (known == UNKNOWN) {
-            // Any unknown path that starts with /v1/locks, even /v1/locksmith, is labelled as a lock request. This
-            // keeps the metrics compatible across releases.
+            // Earlier releases label every path that starts with /v1/locks as a lock request, even an unknown one such
+            // as /v1/locksmith. Do the same, so that metrics stay comparable across releases.
             return path.startsWith(HttpCall.LIST_LOCKS.path()) ? Kind.LOCK : Kind.OTHER;
         }
         return known.kindByMethod.getOrDefault(method, known.kindOfOtherMethods);
@@ -113,7 +114,7 @@ public final class CallPath {
         return template.replace('{', ':').replace("}", "");
     }
 
-    /** The path up to its first parameter. */
+    /** The path template up to its first placeholder: {@code /v1/leases/} for {@code /v1/leases/{id}}. */
     public String prefix() {
         return prefix;
     }

@@ -11,8 +11,8 @@ import static dev.ashlar.access.call.HttpCall.AdmissionClass.SHORT_UNLESS_WAITIN
 
 /**
  * The endpoints ("calls") of the store's HTTP API, one constant each: HTTP methods, path, required permission, metrics
- * label, admission class, and availability in keyspaces. Routes, access rules, metrics and admission control are
- * derived from this table.
+ * label, admission class (which load limits apply), and availability in keyspaces. Routes, access rules, metrics and
+ * admission control are derived from this table.
  *
  * <p>A request gets the first constant whose path matches, so specific paths precede general ones, and frequent calls
  * come first. Constants with the same path must agree on the admission class and the availability in keyspaces; see
@@ -100,7 +100,10 @@ public enum HttpCall {
          * refused while the memory budget for responses is used up.
          */
         LARGE,
-        /** A lease renewal. Exempt from the keyspace's limits, so that other requests cannot make a lease expire. */
+        /**
+         * A lease renewal. Exempt from its keyspace's request limits: otherwise heavy traffic in the keyspace could
+         * cause renewals to be refused, and leases to expire.
+         */
         RENEWAL
     }
 

@@ -1,8 +1,8 @@
 package dev.ashlar.access.call;
 
 /**
- * The type of a request, reported as the label {@code kind} in the request metrics of the HTTP API and the etcd API.
- * The HTTP API also reports it as the label {@code method}.
+ * The type of a request, reported as the label {@code kind} in the request metrics of the HTTP API and the etcd API. In
+ * the HTTP API's metrics, the label {@code method} also holds this type, rather than the HTTP method.
  */
 public enum Kind {
     GET,

@@ -201,10 +201,11 @@ public final class AccessFilter {
     }
 
     /**
-     * Returns the request path to authorize, which must be the path that the routes serve, or access control could be
-     * bypassed. The path is normalized unless it names a key or a lock, where {@code //} and {@code ..} are ordinary
-     * characters. A lock path that normalizes to one outside {@code /v1/locks/} is refused, since another route could
-     * serve it. Keys need no such check: their route comes first and takes every path with their prefix.
+     * Returns the request path to authorize. The filter and the routes must see the same path, or access control could
+     * be bypassed. Paths are normalized, except those of keys and locks, whose names may contain {@code //} and
+     * {@code ..}. A path such as {@code /v1/locks/../txn} is refused, since it would be authorized as a lock but could
+     * be routed to another endpoint. That cannot happen below {@code /v1/kv/}, because the key route runs first and
+     * handles all those paths.
      *
      * @throws ApiException {@code invalid_argument} if the raw and the normalized path belong to different routes
      */

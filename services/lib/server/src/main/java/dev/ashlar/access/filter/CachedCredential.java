@@ -13,7 +13,10 @@ import dev.ashlar.access.token.Token;
  * the connection. Immutable.
  */
 final class CachedCredential {
-    /** Marks a connection whose last request was served without a token. Matches no header. */
+    /**
+     * Placeholder that is cached after an anonymous request to a public endpoint, so that the request does not inherit
+     * the connection's previous token. Matches no {@code Authorization} header.
+     */
     static final CachedCredential NO_TOKEN = new CachedCredential(new Object(), "", Token.NOBODY);
 
     private final Object edition;

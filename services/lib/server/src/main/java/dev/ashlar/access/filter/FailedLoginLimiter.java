@@ -15,7 +15,7 @@ import dev.ashlar.common.Limits;
  *   <li>Each client address may fail a fixed number of times in a burst, and then once per second.
  *   <li>While an address is over the limit, even valid tokens are refused, so an attacker cannot tell whether a guess
  *       was right.
- *   <li>The exception is a token that has already logged in from that address. It keeps working, so that one
+ *   <li>However, a token that has already logged in from that address keeps working, so that one
  *       misconfigured client cannot lock out the other clients behind the same proxy.
  * </ol>
  *
@@ -32,7 +32,7 @@ public final class FailedLoginLimiter {
     private record Accepted(String address, String token) {}
 
     private static final class Address {
-        /** Time at which this client address's past failed logins stop counting towards its rate limit. */
+        /** Time at which this client address regains its full allowance of failed logins. It regains one per second. */
         private long fullAtNanos;
 
         private boolean failed;
@@ -55,7 +55,7 @@ public final class FailedLoginLimiter {
     public synchronized void failed(String address, long nowNanos) {
         Address seen = address(address);
         long from = seen.failed && seen.fullAtNanos - nowNanos > 0 ? seen.fullAtNanos : nowNanos;
-        // However often a client address fails to log in, it waits at most one second for its next attempt.
+        // Cap the accumulated penalty, so that an address may always try again one second after its last failed login.
         seen.fullAtNanos = Math.min(from + REFILL_NANOS, nowNanos + burstNanos + REFILL_NANOS);
         seen.failed = true;
         if (quiet || seen.fullAtNanos - quietAfterNanos > 0) {

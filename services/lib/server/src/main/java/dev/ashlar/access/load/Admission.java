@@ -26,8 +26,8 @@ import dev.ashlar.common.memory.Resource;
  * Admission control: refuses requests beyond the {@link ConcurrencyLimit} at once, with 429 and Retry-After. Under
  * overload, every request thus gets a response, and admitted requests are served in time.
  *
- * <p>A connection has one request in flight at a time. Its {@link ConnectionMemory} tracks the memory account and the
- * completion of that request. Runs on event loops.
+ * <p>A connection has one request in flight at a time. Its {@link ConnectionMemory} tracks when that request ends, and
+ * which share of the memory budget, such as a keyspace's, the request counts against. Runs on event loops.
  */
 public final class Admission {
     /**

@@ -60,7 +60,7 @@ final class BudgetedAccepts extends ChannelInboundHandlerAdapter {
             boolean hasMemory = cost.tryAdmit();
             if (!budget.admit(accepted, hasMemory)) {
                 cost.closed();
-                // A normal close needs an event loop, which the channel does not have yet.
+                // Channel.close() would fail: the newly accepted channel is not yet registered with an event loop.
                 channel.unsafe().closeForcibly();
                 return;
             }

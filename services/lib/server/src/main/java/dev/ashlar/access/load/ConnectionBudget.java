@@ -46,8 +46,8 @@ final class ConnectionBudget {
     private static final long MEASURE_EVERY_NANOS = 1_000_000_000L;
 
     /**
-     * Multiplied by the number of open file descriptors, gives the minimum interval before they are counted again. The
-     * more descriptors are open, the more expensive counting them is.
+     * Minimum pause between two counts of the open file descriptors, in nanoseconds per descriptor: 10 seconds for
+     * 50,000 descriptors. The pause grows with their number because the cost of counting does.
      */
     private static final long PAUSE_NANOS_PER_DESCRIPTOR = 200_000;
 
@@ -71,7 +71,7 @@ final class ConnectionBudget {
     private final Map<InetAddress, Integer> byAddress = new HashMap<>();
     private final Map<Integer, Set<Connection>> overflowByPort = new HashMap<>();
 
-    /** Evicted connections that still hold their descriptors. */
+    /** Connections that are being closed to make room for new ones, and still hold their file descriptors. */
     private final Set<Connection> closing = new HashSet<>();
 
     private Descriptors descriptors = Descriptors.UNKNOWN;

@@ -58,9 +58,9 @@ final class ConnectionCost extends ChannelDuplexHandler {
     private boolean isInRequest;
     private boolean isRefused;
     /**
-     * Whether the last request appeared to come from another process of the cluster or from a health probe. Such
-     * connections may slightly exceed the memory budget. Starts as true if the budget was already full when the
-     * connection was accepted, so that its first request can be read.
+     * Whether this connection may slightly exceed the memory budget, because its last request appeared to come from
+     * another process of the cluster or from a health probe. A connection that is accepted while the budget is full
+     * also has this allowance, until its first request shows who the sender is.
      */
     private boolean mayBePeer;
 
@@ -70,8 +70,8 @@ final class ConnectionCost extends ChannelDuplexHandler {
     }
 
     /**
-     * Reserves heap for a new connection in the memory budget that all connections share. Returns false unless the
-     * budget could also cover a TLS handshake.
+     * Reserves heap for a new connection's socket in the memory budget that all connections share. Returns false, and
+     * reserves nothing, unless there is also room for the TLS handshake and session that may follow.
      */
     boolean tryAdmit() {
         boolean fits = charge.tryAdmit(SOCKET_BYTES + TLS_BYTES + HANDSHAKE_BYTES);
@@ -108,7 +108,8 @@ final class ConnectionCost extends ChannelDuplexHandler {
             refuse();
         }
         // Count buffered TLS input against the memory budget, except on the Raft port, whose few connections must not
-        // be closed for lack of memory. That port is recognized as the only one that requires client certificates.
+        // be closed for lack of memory. Only that port requires client certificates, so getNeedClientAuth() identifies
+        // it.
         if (!tls.engine().getNeedClientAuth()) {
             tls.setCumulator(records);
         }
@@ -162,8 +163,8 @@ final class ConnectionCost extends ChannelDuplexHandler {
             refuse();
         }
         headBytes += more;
-        // Cluster-internal requests and health probes skip the fixed heap reservation per request: they are few, and
-        // must be served even when memory is short.
+        // Reserve heap for the request until its response ends. Cluster-internal requests and health probes are exempt:
+        // they are few, and must be served even when memory is short.
         if (!isInRequest && !isInternal) {
             isInRequest = true;
             grow(REQUEST_BYTES);

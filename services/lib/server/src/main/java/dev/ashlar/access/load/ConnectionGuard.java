@@ -230,9 +230,9 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
                         return;
                     }
                     if (tls != null) {
-                        // Vert.x adds the HTTP decoder only after the TLS handshake, and the read that ends the
-                        // handshake may also carry the first request. So look for the decoder again when the first
-                        // decrypted bytes arrive.
+                        // The handlers that track requests attach to the HTTP decoder, which Vert.x adds only after the
+                        // TLS handshake. Attach them as soon as decrypted bytes appear: the next socket read may be too
+                        // late, since one read can hold both the end of the handshake and the first request.
                         context.pipeline()
                                 .addAfter(context.pipeline().context(tls).name(), null, new FirstPlaintext());
                     }
@@ -247,9 +247,9 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
                     progress.headSinceNanos = System.nanoTime() | 1; // never 0, which means unset
                 }
                 if (!progress.watching && bytes - part.readableBytes() < HTTP2_PREFACE_BYTES) {
-                    // Copy the connection's first bytes to an unpooled buffer, since Vert.x may drop pipelined requests
-                    // without releasing their buffers. For later reads, UnpooledBodies prevents that leak. It needs the
-                    // HTTP decoder, which a port that detects HTTP/2 adds only during this read.
+                    // Vert.x may drop pipelined requests without releasing their pooled buffers. The UnpooledBodies
+                    // handler prevents that leak, but cannot be installed until Vert.x has chosen HTTP/1 or HTTP/2 from
+                    // the connection's first bytes. So copy those bytes to an unpooled buffer here.
                     ByteBuf copy = Unpooled.copiedBuffer(part);
                     part.release();
                     context.fireChannelRead(copy);

@@ -45,7 +45,10 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
     private Account account;
     /** Memory reserved for the response bytes that are not yet sent; null if there are none. */
     private Reservation unsent;
-    /** The buffer at the head of the outbound queue at the last check, used to detect progress. */
+    /**
+     * The buffer that Netty was writing to the socket at the last check for a stalled client. If the next check finds a
+     * different buffer, the client is still reading.
+     */
     private Object sending;
 
     private long unsentBytes;
@@ -94,8 +97,8 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
     }
 
     /**
-     * Releases the resources of the connection's previous request, and starts tracking a new request, whose memory
-     * counts against the account {@code payer}.
+     * Releases the resources of the connection's previous request, and starts tracking a new request. {@code payer} is
+     * the share of the memory budget, such as a keyspace's, that the new request counts against.
      */
     void begin(HttpServerResponse next, Account payer, boolean ofPeer) {
         end();
@@ -138,7 +141,8 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
             return;
         }
         atEnd.add(task);
-        // Check that this is still the current response: a pipelined request may begin before the handler runs.
+        // With HTTP pipelining, the next request may begin before this response's end handler runs. The handler must
+        // not release that newer request's resources.
         own.endHandler(ended -> {
             if (response.refersTo(own)) {
                 end();

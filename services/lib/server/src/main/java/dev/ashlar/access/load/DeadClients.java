@@ -100,7 +100,8 @@ final class DeadClients {
             set(channel, ExtendedSocketOptions.TCP_KEEPINTERVAL, "TCP_KEEPINTVL", PROBE_EVERY_S);
             set(channel, ExtendedSocketOptions.TCP_KEEPCOUNT, "TCP_KEEPCNT", ATTEMPTS);
         } catch (ChannelException | LinkageError failed) {
-            // The client has reset the connection already, or the runtime lacks the module jdk.net.
+            // Setting the keep-alive options fails if the client has already reset the connection, or if the runtime
+            // lacks the module jdk.net. Neither is fatal.
             LOG.debug("cannot set the keep-alive of {}", channel, failed);
         }
     }

@@ -46,8 +46,9 @@ record Descriptors(long limit, long open) {
     }
 
     /**
-     * Maximum size of a pool of outgoing connections, and also the number of extra connections that a port accepts when
-     * file descriptors run low. Each is a fraction of the descriptors that the process keeps in reserve.
+     * The number of file descriptors that one connection pool may use, as a fraction of the {@link #reserve}. This
+     * limits each pool of outgoing connections, and the extra incoming connections that each port accepts when
+     * descriptors run low.
      */
     int poolSize() {
         return (int) Math.max(POOL_MIN, reserve() / POOLS_IN_RESERVE);
