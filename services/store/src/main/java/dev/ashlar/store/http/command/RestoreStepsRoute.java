@@ -25,8 +25,8 @@ import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.membership.ClusterMap;
 
 /**
- * Routes for the steps of a restore that go to every shard, since a restored key may belong to a different shard than
- * in the backup. All are idempotent.
+ * Routes that prepare a cluster for restoring a backup, and finish the restore. Each acts on every shard, since a
+ * restored key may belong to a different shard than in the backup. All are idempotent.
  *
  * <ul>
  *   <li>{@code POST /v1/revision?above=} raises the revisions of a new cluster above those of the backup.
@@ -92,7 +92,10 @@ public class RestoreStepsRoute {
         start.requireFormat(format, what + " when the cluster is finalized: `ashlar finalize`. Nothing was changed");
     }
 
-    /** Submits a command to the first {@code shards} shards. {@code applied} receives the revision of shard 0. */
+    /**
+     * Submits a command to the shards with IDs below {@code shards}. Once all have applied it, calls {@code applied}
+     * with the revision of shard 0.
+     */
     private void submit(HttpServerRequest request, int shards, KvCommand command, LongConsumer applied) {
         commands.submitToAll(
                 shards,

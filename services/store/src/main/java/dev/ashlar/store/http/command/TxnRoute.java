@@ -28,12 +28,12 @@ import dev.ashlar.store.kv.command.TxnCompare;
 import dev.ashlar.store.kv.command.TxnOp;
 
 /**
- * {@code POST /v1/txn}.
+ * Serves transactions at {@code POST /v1/txn}.
  *
  * <ol>
- *   <li>The body is parsed strictly. Keys of more than one shard get 409 {@code cross_shard}.
+ *   <li>The body is parsed strictly. A transaction whose keys span several shards gets 409 {@code cross_shard}.
  *   <li>The shard's leader appends the transaction to the log, or serves a read-only transaction from its state. Both
- *       are linearizable, whichever store the client calls (S2).
+ *       are linearizable, whichever store the client calls.
  *   <li>The status is 200 whether or not the comparisons held; the body says which branch ran.
  * </ol>
  */

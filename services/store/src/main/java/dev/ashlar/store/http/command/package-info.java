@@ -7,8 +7,8 @@
  *   <li>The {@link dev.ashlar.store.forward.LeaderClient} submits the commands locally, or forwards them to the leader,
  *       where {@link dev.ashlar.store.http.command.CommandsRoute} receives them. A command that may have been applied
  *       is retried only with an idempotency key.
- *   <li>A transaction is atomic, and a batch is not. {@link dev.ashlar.store.http.command.BatchPipe} limits the memory
- *       of a batch of any length.
+ *   <li>A transaction is atomic, and a batch is not. {@link dev.ashlar.store.http.command.BatchPipe} bounds the memory
+ *       that a batch uses, however many items it has.
  * </ol>
  */
 package dev.ashlar.store.http.command;

@@ -26,8 +26,8 @@ import dev.ashlar.store.kv.history.HistoryEvent;
 import dev.ashlar.store.kv.row.Keys;
 
 /**
- * {@code GET /v1/history}: the latest changes of a key, or of a shard's keys with a prefix. It covers the history that
- * is retained for watches.
+ * {@code GET /v1/history}: the latest changes of a key, or of the keys in one shard that begin with a prefix. The
+ * changes come from the history that is retained for watches, so compacted changes are not listed.
  */
 @Singleton
 public class KeyHistoryRoute {

@@ -7,13 +7,13 @@ import io.vertx.core.http.HttpServerRequest;
 import dev.ashlar.store.api.Connections;
 
 /**
- * Writes pages to a client with backpressure.
+ * Writes the pages of a key listing to a client with backpressure.
  *
  * <ol>
- *   <li>A page is written in pieces, which distinguishes a slow client from a stalled one, and lets the event loop
- *       serve other connections in between.
- *   <li>After the last piece is written, a callback lets the caller read the next page.
- *   <li>If the client accepts no piece within the timeout, its connection is closed and the unsent bytes are dropped.
+ *   <li>A page is written in chunks. Each accepted chunk shows that a slow client is still reading, and the event loop
+ *       can serve other connections between two chunks.
+ *   <li>After the last chunk is written, a callback lets the caller read the next page.
+ *   <li>If the client accepts no chunk within the timeout, its connection is closed and the unsent bytes are dropped.
  * </ol>
  *
  * <p>Runs on the event loop of the request.

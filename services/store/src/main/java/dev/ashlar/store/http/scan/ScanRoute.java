@@ -51,18 +51,19 @@ import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * {@code GET /v1/kv}, also in a keyspace. Other stores call {@code GET /internal/v1/shards/{id}/scan} and {@code GET
- * /internal/v1/keyspaces/{number}/scan}.
+ * Serves key listings: {@code GET /v1/kv} and its equivalent for a named keyspace. To scan a shard on this store, other
+ * stores call {@code GET /internal/v1/shards/{id}/scan} and {@code GET /internal/v1/keyspaces/{number}/scan}.
  *
  * <ol>
  *   <li>A page is merged from all shards ({@link ShardsMerge}), and is linearizable for each shard. Items that do not
  *       fit are read again for the next page.
  *   <li>{@code application/x-ndjson} streams all pages. The next page is read only when the client has received the
- *       last.
+ *       previous one.
  * </ol>
  *
- * <p>Each page reserves the memory of a full page before it is read, and holds its real size until the client has
- * received it. {@link ScanThreads} read and encode the pages, and event loops send them in small pieces.
+ * <p>Before a page is read, memory for the largest possible page is reserved. The reservation then shrinks to the
+ * actual size, and is released once the client has received the page. {@link ScanThreads} read and encode the pages,
+ * and event loops send them in small pieces.
  */
 @Singleton
 public class ScanRoute {
@@ -238,7 +239,10 @@ public class ScanRoute {
         throw new ApiException(ErrorCode.INVALID_ARGUMENT, "there is no shard '" + text + "'");
     }
 
-    /** Encodes a page for a store of an earlier release, which does not request the binary format. */
+    /**
+     * Encodes a page of scan results as JSON for a store of an earlier release, which does not request the binary
+     * format.
+     */
     private byte[] json(ScanPage page) {
         try {
             return json.writeValueAsBytes(ScanPageWire.of(page));
@@ -341,8 +345,8 @@ public class ScanRoute {
             reservePage(request, scan, Limits.SCAN_PAGE_BYTES_MAX)
                     .onSuccess(memory -> read(scan, leaderWaitMs, text, then, memory))
                     .onFailure(late -> {
-                        // The wait for memory for the next page failed. If the response has already begun, wait again:
-                        // aborting the stream would look like a server fault to the client.
+                        // No memory could be reserved in time for the next page of keys. If the response has already
+                        // begun, wait again: aborting the stream would look like a server fault to the client.
                         if (response.headWritten()) {
                             merged(scan, leaderWaitMs, text, then);
                         } else if (!over) {

@@ -88,8 +88,9 @@ public class ShardPages {
     }
 
     /**
-     * Reads a page, and retries for up to {@code waitMsMax} while the shard has no leader. Expiry times are converted
-     * to this process's wall clock ({@link #byWallClock}). Fails with {@link ApiException}.
+     * Reads a page of keys from one shard, and retries for up to {@code waitMsMax} while the shard has no leader. The
+     * keys' expiry times are converted from the shard's clock to this process's wall clock ({@link #byWallClock}).
+     * Fails with {@link ApiException}.
      */
     CompletableFuture<ScanPage> page(int shard, KeyspaceRef keyspace, ScanRequest request, long waitMsMax) {
         CompletableFuture<ScanPage> page = new CompletableFuture<>();
@@ -157,7 +158,7 @@ public class ShardPages {
         return cause instanceof ApiException problem && problem.code() == ErrorCode.NO_LEADER;
     }
 
-    /** Reads a page of a shard that this store leads. Fails with {@code no_leader} for any other shard. */
+    /** Reads a page of keys from a shard that this store leads. Fails with {@code no_leader} for any other shard. */
     CompletableFuture<ScanPage> localPage(int shard, KeyspaceRef keyspace, ScanRequest request) {
         Replica replica = replicas.of(shard);
         return replica != null && replica.leads()

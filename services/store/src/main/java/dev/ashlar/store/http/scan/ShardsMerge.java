@@ -9,14 +9,15 @@ import dev.ashlar.store.kv.scan.ScanPage;
 import dev.ashlar.store.kv.scan.ScanRequest;
 
 /**
- * Merges the pages of all shards into one page.
+ * Builds one page of a key listing by merging the scan results of all shards.
  *
  * <ol>
  *   <li>A few shards are read concurrently. Each returns at most its share of the page's bytes, or one larger item.
- *   <li>Each shard's page is merged as it arrives, and items that do not fit are dropped.
+ *   <li>Each shard's page is merged as it arrives, and items that do not fit the merged page are left for the next page
+ *       to read again.
  * </ol>
  *
- * <p>So the memory of a list does not grow with the number of shards. Confined to one event loop.
+ * <p>So the memory that a listing uses does not grow with the number of shards. Confined to one event loop.
  */
 final class ShardsMerge {
     /** Reads a page of one shard. See {@link ShardPages#page}. */
@@ -53,7 +54,7 @@ final class ShardsMerge {
         return merge.whole;
     }
 
-    /** The most that one shard contributes to a page, in bytes of keys and values. */
+    /** Size limit for one shard's contribution to a page of a key listing, in bytes of keys and values. */
     static int shareBytes(int shards) {
         return Limits.SCAN_PAGE_BYTES_MAX / Math.min(shards, Limits.SCAN_SHARDS_AT_ONCE_MAX);
     }

@@ -26,8 +26,9 @@ import dev.ashlar.store.replica.Replicas;
 import dev.ashlar.store.watch.RowSource;
 
 /**
- * {@code GET /internal/v1/shards/{id}/history?after=}: the history of a shard, for a store that has no replica of it.
- * Any replica may respond, since all replicas apply the same entries.
+ * {@code GET /internal/v1/shards/{id}/history?after=}: returns a shard's changes after a revision, so that a store
+ * without a replica of the shard can serve watches on it. Any replica may respond, since all replicas apply the same
+ * entries.
  */
 @Singleton
 public class HistoryRoute {
@@ -54,7 +55,8 @@ public class HistoryRoute {
     private void handle(HttpServerRequest request, String shard) {
         QueryString query = QueryString.parse(request.query(), Set.of("after", "bytes"));
         String after = query.text("after");
-        // Long.MAX_VALUE is valid: a store that only wants to learn the current revision passes it as "after".
+        // Accept "after" up to Long.MAX_VALUE. No change follows that revision, so another store passes it to learn the
+        // shard's current revision without receiving any changes.
         boolean isRevision = after.matches("\\d{1,19}") && Long.parseUnsignedLong(after) >= 0;
         if (!shard.matches("\\d{1,4}") || !isRevision) {
             throw new ApiException(ErrorCode.INVALID_ARGUMENT, "no such shard or revision");

@@ -12,8 +12,9 @@ import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.watch.Filter;
 
 /**
- * Encodes watch events as {@code text/event-stream}. Each change has its cursor as the event ID. A heartbeat is a
- * comment and an ID without an event, which advances the cursor of an idle client. Pure.
+ * Encodes watch events as {@code text/event-stream}. An event's ID is the cursor from which a client can resume the
+ * watch. A heartbeat has only an SSE comment line and an ID, so the client's cursor advances even while no watched key
+ * changes. Has no side effects.
  */
 enum SseText implements Filter.Encoding {
     WITH_VALUES(true),
@@ -61,7 +62,8 @@ enum SseText implements Filter.Encoding {
 
     /**
      * Formats {@code open}, the first event of a watch, with the starting cursor. It also announces that this server
-     * marks the last event of each atomic group of changes as {@code complete}, which release 0.4.0 does not do.
+     * marks the last event of each atomic group of changes, such as a transaction, as {@code complete}. Clients cannot
+     * assume this, since release 0.4.0 sends no such marks.
      */
     static String open(String cursor) {
         String data = JsonText.object(json -> {

@@ -38,16 +38,16 @@ import dev.ashlar.store.watch.KeyspaceWatches;
 import dev.ashlar.store.watch.Sink;
 
 /**
- * {@code GET /v1/watch}, also in a keyspace.
+ * Serves watches as server-sent events: {@code GET /v1/watch} and its equivalent for a named keyspace.
  *
  * <ol>
  *   <li>The first event, {@code open}, has the starting cursor. Each later put or delete of a watched key is an event,
- *       in the order of its shard, with the cursor after that change.
+ *       in revision order within its shard, with the cursor after that change.
  *   <li>A client resumes at any store by sending a cursor in {@code Last-Event-ID} or {@code from}.
- *   <li>A cursor whose history was compacted gets 410 {@code compacted} before the first event, and the event
- *       {@code resync} after it.
- *   <li>The token is checked again periodically. If it no longer permits the watch, the watch ends with the event
- *       {@code refused}.
+ *   <li>If the changes after the cursor were compacted away, the response is 410 {@code compacted}. A stream that has
+ *       already begun ends with the event {@code resync} instead.
+ *   <li>The bearer token is checked again periodically. If it no longer permits the watch, the watch ends with the
+ *       event {@code refused}.
  * </ol>
  */
 @Singleton
@@ -131,7 +131,8 @@ public class WatchRoute {
             request.response().end();
             return;
         }
-        // Use the event loop's own context. The request's duplicated context makes each task more expensive.
+        // Run the watch on the event loop's root Vert.x context. Vert.x gives each request a duplicate of that context,
+        // on which tasks are more expensive to run.
         Context context = vertx.getOrCreateContext();
         Context loop = context instanceof ContextInternal internal ? internal.unwrap() : context;
         new Watch(request, scope, loop).start(filter, cursor);

@@ -15,8 +15,8 @@ interface Calls {
     int PREFIX_BYTES = 5;
 
     /**
-     * Maximum size of a gRPC request message, in bytes. A message is sent as one HTTP/2 frame, so it must fit a
-     * stream's initial flow-control window.
+     * Maximum size of a gRPC request message, in bytes. A message is sent as one HTTP/2 frame, so it must fit both the
+     * default maximum frame size (16,384 bytes) and a stream's initial flow-control window.
      */
     int MESSAGE_BYTES_MAX = 16_000;
 
@@ -40,8 +40,8 @@ interface Calls {
     void encode(Client client, ByteBuffer out);
 
     /**
-     * Whether the response in {@code bytes[from..to)} reports success. The range holds only the response's first DATA
-     * frame.
+     * Whether the protobuf response in {@code bytes[from..to)} reports success, for example that a transaction's
+     * comparisons held. The message may be truncated, since only its first HTTP/2 DATA frame is passed.
      */
     default boolean done(Client client, byte[] bytes, int from, int to) {
         return true;

@@ -16,8 +16,8 @@ import dev.ashlar.bench.load.Outcome;
  *   <li>A call is a HEADERS frame and a DATA frame that ends the stream. All calls of one event loop iteration are sent
  *       in one write.
  *   <li>A call that exceeds the connection's flow-control window waits for a WINDOW_UPDATE.
- *   <li>A response is complete with its trailers, which carry {@code grpc-status}. The response to a read must also be
- *       at least as large as a value.
+ *   <li>A response is complete when its trailers arrive, which carry {@code grpc-status}. A read counts as failed if
+ *       its response is too small to contain the value.
  * </ol>
  */
 final class GrpcLink extends Http2Link {

@@ -5,9 +5,9 @@ import java.nio.charset.StandardCharsets;
 /**
  * Finds {@code grpc-status} in a header block (HPACK, RFC 7541) that was encoded without a dynamic table.
  *
- * <p>grpc-go writes it as a literal with a literal name, Huffman-coded since that is shorter; its value of one or two
- * digits is never shorter in Huffman code and is sent uncompressed. So two byte patterns cover every case, and no
- * decoder is needed.
+ * <p>grpc-go sends the header's name and value as literals, and Huffman-codes a literal only if that shortens it. The
+ * value, one or two digits, is therefore always plain text. So no HPACK decoder is needed: this class searches for the
+ * name, Huffman-coded or plain, and reads the digits after it.
  */
 final class GrpcStatus {
     /** gRPC's status UNKNOWN, returned when a header block has no readable status. */

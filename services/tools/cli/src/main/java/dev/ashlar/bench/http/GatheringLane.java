@@ -98,8 +98,9 @@ final class GatheringLane implements Target.Lane {
     }
 
     /**
-     * Handles the end of a put request: sends the next batch, and reports each put's result to the event loop.
-     * {@code outcomes} maps a put's index in the finished request to its result code.
+     * Called when an HTTP request with one or more puts has finished. Sends the next batch of waiting puts, and reports
+     * each put's result to the event loop. {@code outcomes} maps a put's index in the finished request to its result
+     * code.
      */
     void completed(int member, List<Client> puts, java.util.function.IntUnaryOperator outcomes) {
         stores.get(member).inFlight--;

@@ -14,7 +14,10 @@ final class Heads {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Returns the benchmark's keys, percent-encoded for a URL path. Only the braces in them need escaping. */
+    /**
+     * Returns the benchmark's keys, percent-encoded for a URL path. Only braces need escaping; they enclose the hash
+     * tag that places a transaction's keys in the same shard.
+     */
     static byte[][] paths(Payload payload) {
         byte[][] paths = new byte[payload.keyCount()][];
         for (int i = 0; i < paths.length; i++) {
@@ -33,8 +36,9 @@ final class Heads {
     }
 
     /**
-     * Builds, for each server, the protocol version and the headers that follow an HTTP request's path. The bytes end
-     * with the text {@code more} and no empty line, so that the caller can append the value of the last header.
+     * Builds, for each server, the protocol version and the headers that follow an HTTP request's path. The headers are
+     * left unfinished: they end with the argument {@code more}, such as {@code "Content-Length: "}. The caller appends
+     * that header's value and the empty line.
      */
     static byte[][] open(List<InetSocketAddress> members, String token, String more) {
         return members.stream()

@@ -12,8 +12,8 @@ import dev.ashlar.bench.load.Outcome;
 import dev.ashlar.bench.load.Target;
 
 /**
- * The HTTP connections of one event loop, in a LIFO pool per server so that a few sockets are reused most. Connections
- * are opened on demand, at most one per client and server.
+ * The HTTP connections of one event loop, in a LIFO pool per server so that the most recently used connection is reused
+ * first. Connections are opened on demand, at most one to each server per simulated client.
  */
 final class HttpLane implements Target.Lane {
     private final Loop loop;

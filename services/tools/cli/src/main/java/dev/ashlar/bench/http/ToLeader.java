@@ -62,7 +62,8 @@ final class ToLeader implements Route, AutoCloseable {
             while (true) {
                 if (wanted.tryAcquire(REFRESH_MS, TimeUnit.MILLISECONDS)) {
                     wanted.drainPermits();
-                    // Failures come in bursts while there is no leader, so limit the rate of refreshes.
+                    // A failed request triggers a refresh of the leader map. Many requests fail while a shard has no
+                    // leader, so pause to limit the rate of refreshes.
                     TimeUnit.MILLISECONDS.sleep(REFRESH_MS_MIN);
                 }
                 LeaderMap.fetch(http, connection, Servers.urls(alive()))

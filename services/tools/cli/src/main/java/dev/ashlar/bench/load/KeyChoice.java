@@ -18,9 +18,9 @@ public sealed interface KeyChoice {
     }
 
     /**
-     * Zipfian distribution: the key of rank r has probability ~ 1/r^0.99, drawn by the method of Gray et al. ("Quickly
-     * generating billion-record synthetic databases", 1994). Ranks are scattered over the key space by a
-     * multiplication, so that hot keys are not neighbours.
+     * Zipfian distribution: the r-th most popular key has a probability proportional to 1/r^0.99. The rank r is drawn
+     * by the method of Gray et al. ("Quickly generating billion-record synthetic databases", 1994). A multiplicative
+     * hash maps the rank to a key index, so that hot keys are not neighbours.
      */
     final class Zipf implements KeyChoice {
         private static final double THETA = 0.99;
