@@ -71,9 +71,9 @@ class RequestRecorder {
     }
 
     /**
-     * Whether a request comes from a peer or from the archiver, the process that makes the continuous backup. Both get
-     * errors while they search for a leader, and these errors must not count as failures of the cluster. A request that
-     * was refused with 401 or 403 counts as a client's, so call this only after the access filter has run.
+     * Whether a request comes from another node or from the continuous backup. Both try stores until they find the
+     * leader, so their errors must not count as failures of the cluster. False if the response is 401 or 403, since
+     * anyone may have sent that request; call this only after the access filter has run.
      */
     private static boolean isInternal(HttpServerRequest request, String path) {
         int status = request.response().getStatusCode();

@@ -50,7 +50,8 @@ public class Resources {
             calls.guarded(request, () -> {
                 RouteSupport.checkMethod(request, path, path.template());
                 if (request.path().contains(";")) {
-                    // Quarkus would parse the path segment "a;b" as the name "a" with a matrix parameter "b".
+                    // Refuse semicolons: Quarkus would parse the path segment "a;b" as the name "a" with a matrix
+                    // parameter "b".
                     throw new ApiException(ErrorCode.INVALID_ARGUMENT, "this path cannot contain ';'");
                 }
                 request.headers().set(HttpHeaders.ACCEPT, Headers.JSON);

@@ -140,7 +140,10 @@ public class RouteSupport {
         fail(request, shard, problem, "");
     }
 
-    /** Sends an error response whose body has extra JSON members. {@code members} has no braces, and may be empty. */
+    /**
+     * Sends an error response whose body has extra JSON fields. {@code members} lists them without braces, as in
+     * {@code "a":1,"b":2}, and may be empty.
+     */
     public void fail(HttpServerRequest request, int shard, ApiException problem, String members) {
         if (!request.response().ended() && !request.response().closed()) {
             request.response().putHeader(Headers.SHARD, Integer.toString(shard));

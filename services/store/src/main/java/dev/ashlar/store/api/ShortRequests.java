@@ -35,8 +35,8 @@ public final class ShortRequests {
     }
 
     /**
-     * Whether a request is expected to end soon, and its path names no keyspace. A request to a keyspace passes
-     * admission control later, once the keyspace has been looked up.
+     * Whether a request is expected to end soon, unlike a long poll or a stream, and its path names no keyspace.
+     * Requests to a named keyspace are excluded because that keyspace's own concurrency limit is applied to them later.
      */
     static boolean isShortWithoutKeyspace(HttpServerRequest request, String path) {
         return isShortWithoutKeyspace(

@@ -36,7 +36,7 @@ public class StoreAdmission {
     private final ConcurrencyLimits limits;
     private final Admission http;
 
-    /** Time that the leader has recently spent applying each keyspace's commands, from its last report. */
+    /** Maps a keyspace's ID to the nanoseconds recently spent applying its commands, as reported by the leader. */
     private volatile Map<Integer, Long> leaderApplyNanos = Map.of();
 
     @Inject
@@ -47,7 +47,10 @@ public class StoreAdmission {
         ConnectionGuard.countIn(memory.budget());
     }
 
-    /** @param local supplies the keyspaces in this store's replica of shard 0; empty if it has no such replica */
+    /**
+     * @param local supplies the keyspaces from this store's replica of shard 0, the shard that holds all keyspaces;
+     *     empty if this store has no such replica
+     */
     StoreAdmission(Budget budget, long targetNanos, Supplier<Optional<VisibleKeyspaces>> local) {
         this.local = local;
         this.limits = new ConcurrencyLimits(budget, targetNanos, this::isDelayedByOthers);

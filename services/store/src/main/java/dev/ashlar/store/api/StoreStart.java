@@ -12,8 +12,8 @@ import dev.ashlar.store.replica.Replicas;
 
 /**
  * Replaces errors that clients do not retry, such as 409, with a retryable 503 while the store is starting. Such errors
- * may be temporary then: a new cluster has the oldest data format until its shards are placed, and lacks the keyspaces
- * declared in its configuration until the leader creates them. Thread-safe.
+ * may be temporary then: a new cluster has the oldest data format until its shards are assigned to stores, and lacks
+ * the keyspaces declared in its configuration until the leader creates them. Thread-safe.
  */
 @Singleton
 public class StoreStart {

@@ -47,8 +47,8 @@ import dev.ashlar.store.replica.Replicas;
 /**
  * {@code GET /v1/cluster}: the cluster as this store sees it. The shard map is the last one from the coordinators. For
  * a shard with a local replica, the leader, term and revision come from that replica, which is more current. Clients
- * route by this view, so it never waits for a coordinator. With {@code live} or {@code timeline}, the response is the
- * leading coordinator's view, if that coordinator can be reached.
+ * route by this view, so it never waits for a coordinator. With the query parameter {@code live} or {@code timeline},
+ * the response is the leading coordinator's view, if that coordinator can be reached.
  */
 @Path("/v1/cluster")
 public class ClusterResource {

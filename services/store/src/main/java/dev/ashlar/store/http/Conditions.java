@@ -20,7 +20,7 @@ final class Conditions {
     static final Conditions NONE = new Conditions(Optional.empty(), Optional.empty());
 
     private static final int DIGITS_MAX = 18;
-    /** A precondition that never holds: no key reaches the largest revision that an ETag can name. */
+    /** A precondition that always fails, because it requires a revision so high that no key will ever have it. */
     private static final Precondition NEVER = new Precondition.AtRevision(999_999_999_999_999_999L);
 
     private final Optional<Tags> match;
@@ -79,9 +79,9 @@ final class Conditions {
     }
 
     /**
-     * The precondition that the Raft command of this write carries. A precondition names only one revision, so the
-     * newest is used if {@code If-Match} lists several. If it fails, {@link #preconditionAt} gives the precondition for
-     * a retry.
+     * Translates the conditional headers into the precondition of a write's Raft command. A command can check only one
+     * revision, so {@code If-Match: "5", "7"} becomes "the key is at revision 7". If the key turns out to be at
+     * revision 5, the caller retries with {@link #preconditionAt}.
      */
     Precondition precondition() {
         if (match.isEmpty()) {

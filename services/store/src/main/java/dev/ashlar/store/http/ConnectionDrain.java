@@ -10,10 +10,10 @@ import jakarta.inject.Singleton;
  * <ol>
  *   <li>Once the stop begins, every response has {@code Connection: close}. A keep-alive client then sends its next
  *       request to another store, and not into a connection that is being closed.
- *   <li>After the leaderships have moved, the store serves requests until none has arrived for {@value #QUIET_MS} ms,
- *       or until a timeout. Load balancers learn of a stop a little later than the store.
- *   <li>On Kubernetes the store also waits until the kubelet has found it not ready. While all pods of a Service are
- *       being deleted, the Service sends requests to the pods that are ready.
+ *   <li>After transferring its Raft leaderships, the store serves requests until none has arrived for
+ *       {@value #QUIET_MS} ms, or until a timeout. Load balancers learn of a stop a little later than the store.
+ *   <li>On Kubernetes the store also waits until the kubelet has found it not ready. If all pods of a Service are
+ *       terminating, the Service keeps sending requests to any pod that is still marked ready.
  * </ol>
  *
  * <p>Thread-safe.

@@ -151,7 +151,7 @@ public final class JsonFields {
         return field.longValue();
     }
 
-    /** Whether the object has the named boolean field. Throws if the field has any value other than {@code true}. */
+    /** Reads a flag that must be either {@code true} or omitted. Throws for any other value, even {@code false}. */
     public boolean isTrue(String name) {
         JsonNode field = node.get(name);
         if (field != null && !(field.isBoolean() && field.booleanValue())) {

@@ -40,13 +40,14 @@ import dev.ashlar.store.membership.ClusterMap;
  * {@code /v1/keyspaces/{name}}:
  *
  * <ol>
- *   <li>Refuse the request until the cluster's upgrade is finalized, since an older release may lead until then.
- *   <li>Find the keyspace. With one shard, {@code default} holds the keys of {@code /v1/kv}.
+ *   <li>Refuse the request until the cluster's upgrade is finalized, since until then the leader may run an older
+ *       release.
+ *   <li>Find the keyspace. In a cluster with one shard, the keyspace {@code default} holds the keys of {@code /v1/kv}.
  *   <li>Admit the request within the keyspace's rate limit, concurrency limit and memory budget, as etcd's port does.
  * </ol>
  *
- * <p>Quotas, restores and etcd's logins are checked where the command is applied or the keys are read. Runs
- * on event loops.
+ * <p>Whether a quota, a running restore or etcd's authentication forbids the request is checked later, where the
+ * command is applied or the keys are read. Runs on event loops.
  */
 @Singleton
 public class KeyScopes {
@@ -128,8 +129,8 @@ public class KeyScopes {
         start.requireFormat(
                 KeyTableStatus.FORMAT,
                 "the HTTP API reaches keyspaces once the upgrade is finalized. Nothing was changed; run `ashlar finalize`");
-        // During startup, the keyspaces declared in the configuration may not exist yet, so a missing keyspace gets a
-        // retryable error. Check for startup before the lookup, since it may finish while the lookup is in flight.
+        // While the keyspaces declared in the configuration are still being created, a missing keyspace gets a
+        // retryable error. Read this flag first: a keyspace may be created just after the lookup has missed it.
         boolean mayBeCreated = start.awaitsKeyspaces();
         Future<KeyspaceDirectory.Entry> found = directory.find(named.get().keyspace());
         boolean waits = !found.isComplete();
@@ -162,9 +163,9 @@ public class KeyScopes {
     }
 
     /**
-     * Returns the reference by which reads and commands address the keyspace with this numeric ID. If authentication is
-     * on, the reference marks the request as authenticated, so the request must have passed the access filter. For the
-     * keys of {@code /v1/kv}, use {@code KeyspaceRef.KEY_TABLE} instead.
+     * Wraps a keyspace's numeric ID for use in reads and Raft commands. Call this only for a request that has passed
+     * the access filter: if authentication is on, the result also states that the client is authenticated. For the keys
+     * of {@code /v1/kv}, use {@code KeyspaceRef.KEY_TABLE} instead.
      */
     public KeyspaceRef reference(int number) {
         return new KeyspaceRef(number, access.isOn());

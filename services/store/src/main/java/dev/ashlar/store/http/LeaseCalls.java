@@ -102,7 +102,7 @@ final class LeaseCalls {
     private Future<ByteString> admitAndSend(Method method, Message request) {
         backend.permit(caller, request);
         Checks.check(request);
-        // Only lease renewals pass admission control here; KeyScopes has already applied it to all other requests.
+        // Apply admission control to lease renewals only. KeyScopes skips renewals, and has admitted all other calls.
         Runnable end = method == Method.LEASE_KEEP_ALIVE ? backend.load().keepAlive() : () -> {};
         return backend.ask(method, request, caller).onComplete(done -> end.run());
     }

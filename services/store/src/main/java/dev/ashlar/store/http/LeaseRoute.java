@@ -93,7 +93,7 @@ public class LeaseRoute {
         QueryString.parse(request.query(), Set.of());
         LeaseKeepAliveRequest renewal =
                 LeaseKeepAliveRequest.newBuilder().setID(id(routing)).build();
-        // A renewal needs no body, but some clients send one with every POST.
+        // Discard the request body. A lease renewal needs none, but some clients send one with every POST.
         ProblemAnswer.discardBody(routing.vertx(), request);
         send(request, scope, Method.LEASE_KEEP_ALIVE, renewal, LeaseKeepAliveResponse.parser(), lease -> {
             if (lease.getTTL() <= 0) {

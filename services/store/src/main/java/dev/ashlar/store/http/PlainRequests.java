@@ -87,7 +87,7 @@ class PlainRequests implements Shortcut.FastPath {
 
     void register(@Observes Router router, @ConfigProperty(name = "quarkus.http.port") int port, StoreConfig config) {
         if (config.accessLog()) {
-            // The fast path stays off, since it would bypass the route that writes the access log.
+            // With access logging on, disable the fast path for GETs: it bypasses the route that writes the log.
             return;
         }
         ConnectionGuard.beforeFirstRead((first, requestRead) -> {

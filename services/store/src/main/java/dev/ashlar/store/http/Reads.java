@@ -170,8 +170,9 @@ public class Reads {
     }
 
     /**
-     * Whether this replica is a leader whose lease has probably just expired between two heartbeats. It then confirms
-     * its leadership and serves the read, instead of refusing it for exceeding {@code max_staleness}.
+     * Whether this replica is the leader, and its staleness is below three heartbeat intervals. Even a healthy leader
+     * can exceed a small {@code max_staleness} while it waits for the next heartbeat to be acknowledged, so the caller
+     * serves such a read as a linearizable one instead of refusing it.
      */
     private boolean isBetweenHeartbeats(Replica replica, long ageMs) {
         return replica.leads() && ageMs < 3 * heartbeatMs;

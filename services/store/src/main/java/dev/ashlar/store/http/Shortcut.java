@@ -82,8 +82,8 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
     /**
      * Installs this fast-path handler in a connection's Netty pipeline, before the first byte is read.
      *
-     * @param first the first handler of the pipeline, which the TLS handler may follow
-     * @param requestRead called for each request that the decoder does not see
+     * @param first the pipeline's first handler; the new handler goes after it, or after the TLS handler if present
+     * @param requestRead called for each request that bypasses Netty's HTTP decoder
      */
     static void add(ChannelHandlerContext first, FastPath fastPath, Runnable requestRead) {
         ChannelPipeline pipeline = first.pipeline();

@@ -53,8 +53,8 @@ final class WaitingRead {
     /**
      * Starts a long poll.
      *
-     * @param once performs the first read, which already has its deadline
-     * @param reader performs the later reads
+     * @param once reads the key for the first time, under the deadline that the caller has already set
+     * @param reader reads the key again after each change, and when the wait times out
      */
     static void start(
             Vertx vertx, Changes changes, PendingRequest first, ReadOptions options, Reader once, Reader reader) {
@@ -62,8 +62,8 @@ final class WaitingRead {
         first.waits(waiting);
         waiting.stopListening = changes.listen(() -> once.read(first), waiting::changed, waiting::timeIsOver);
         waiting.timer = vertx.setTimer(options.waitMs(), over -> waiting.timeIsOver());
-        // End the long poll if the client disconnects; PendingRequest.claim ends it when a response is sent. An end
-        // handler would cover both cases, but Vert.x allows only one per response, and admission control uses it.
+        // End the long poll if the client disconnects; PendingRequest.claim ends it when a response is sent. A response
+        // endHandler would cover both cases, but Vert.x allows only one per response, and admission control uses it.
         first.request().response().closeHandler(gone -> waiting.close());
     }
 
@@ -79,7 +79,7 @@ final class WaitingRead {
         }
         parked = true;
         if (changed) {
-            // Read again in a later task, since the current read is still on the stack.
+            // The key changed during this read, so read it again. Use a new event loop task to avoid recursion.
             exchange.onLoop(this::again);
         }
         return true;

@@ -123,8 +123,8 @@ public class Writes {
         if (exchange.hasResponded()) {
             return;
         }
-        // A command checks one revision, but If-Match and If-None-Match may allow several. Retry if these headers allow
-        // the key's current revision.
+        // The failed Raft command could check only one revision, but the headers may allow several, as in If-Match:
+        // "5", "7". Retry the write if they allow the key's current revision.
         Optional<Precondition> another = Conditions.of(exchange.request()).preconditionAt(failed.currentRevision());
         if (another.isPresent()) {
             if (System.nanoTime() - write.beganNanos() < TimeUnit.MILLISECONDS.toNanos(Limits.WRITE_TIMEOUT_MS)) {

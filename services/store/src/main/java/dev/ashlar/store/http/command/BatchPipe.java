@@ -154,7 +154,7 @@ final class BatchPipe {
         try {
             submit.to(lane.shard, calls, outcomes -> onOutcomes(lane, group, outcomes));
         } catch (ApiException refused) {
-            // Only this group of writes fails. Later writes are still submitted.
+            // Fail only the writes in this refused submission. The rest of the batch is still submitted.
             onOutcomes(lane, group, Collections.nCopies(group.size(), new Outcome.Failed(refused)));
         }
     }

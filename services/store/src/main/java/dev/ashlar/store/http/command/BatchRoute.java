@@ -149,7 +149,8 @@ public class BatchRoute {
      * Authorizes and validates one write of a batch, and queues it for submission. A refusal fails only that write and
      * not the batch, since the Java client combines the puts of unrelated callers in one batch.
      *
-     * @param isFirst whether this is the first item, which the rate limit has already counted with the request
+     * @param isFirst true for the batch's first write, which skips the rate limit because the HTTP request itself was
+     *     already counted as one write
      * @param isLimited whether the {@link ValueLimit} applies
      */
     private void offer(

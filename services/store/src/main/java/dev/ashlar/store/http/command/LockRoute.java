@@ -38,8 +38,9 @@ import dev.ashlar.store.watch.Listener;
  *   <li>Acquiring is idempotent: the current owner renews the lock, and keeps its fencing token.
  *   <li>A waiting request retries whenever the lock is released or expires, until its wait ends. It waits at the store
  *       that the client called, so it survives a change of leaders. Waiting requests are not served in order.
- *   <li>A renewal or release with this lock's {@code Ashlar-Fencing} applies only to the hold with that token. The
- *       fencing token of another lock is ignored, because a holder may send it with all its requests.
+ *   <li>If {@code Ashlar-Fencing} carries a fencing token of this lock, a renewal or release applies only while the
+ *       lock is held under that token. The fencing token of another lock is ignored, because a holder may send it with
+ *       all its requests.
  *   <li>A GET reads the holder from the leader's state, and writes nothing.
  *   <li>Retries end when the client disconnects. A lock that was acquired at that moment is left to expire, since the
  *       same owner may have reconnected and hold it under the same token.

@@ -11,7 +11,7 @@ public sealed interface Outcome {
     /** The shard executed the command. It may still have changed nothing, for example if a precondition failed. */
     record Applied(KvResult result) implements Outcome {}
 
-    /** The command failed and was not applied. The exception is the error {@code timeout}: it may have been applied. */
+    /** The command failed. After a {@code timeout} it may still have been applied; after any other error it was not. */
     record Failed(ApiException problem) implements Outcome {}
 
     static Outcome of(Result<KvResult> result) {

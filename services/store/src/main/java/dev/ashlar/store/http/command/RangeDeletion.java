@@ -28,7 +28,7 @@ import dev.ashlar.store.http.KeyScopes;
  * <ol>
  *   <li>All shards delete concurrently and independently. Only the deletions of one log entry are atomic.
  *   <li>A log entry examines a limited number of keys, so that a large range does not stall its shard. Further entries
- *       delete the rest, and spare keys that were written after the first entry.
+ *       delete the rest, but skip keys that were written after the first entry.
  * </ol>
  *
  * <p>{@link RangeParts} submits the entries and combines their outcomes.
@@ -99,8 +99,8 @@ public class RangeDeletion {
 
         @Override
         public void failed(int shard, ApiException problem) {
-            // After TIMEOUT or INVALID_ARGUMENT, part of the range may have been deleted, so record the request in the
-            // audit log. Any other error means that nothing was changed.
+            // RangeParts reports a possibly partial deletion as TIMEOUT, or as INVALID_ARGUMENT if a retry cannot help,
+            // so record both in the audit log. Any other error means that no key was deleted.
             if (problem.code() == ErrorCode.TIMEOUT || problem.code() == ErrorCode.INVALID_ARGUMENT) {
                 audit.rangePerhapsDeleted(actor, keyspace, range);
             }

@@ -21,8 +21,8 @@ import dev.ashlar.store.kv.command.KvResult;
  *       first attempt reached, keys written since then are spared (S4).
  *   <li>If a shard fails, the others continue. The shard's error is the response only if no shard changed anything,
  *       because clients take such an error to mean that nothing was deleted. Otherwise the error is {@code timeout},
- *       and the request may be repeated. The exception is an idempotency key that was used for another request, which
- *       no retry can fix.
+ *       and the request may be repeated. If the idempotency key was already used for another request, the error stays
+ *       {@code invalid_argument}, since no retry can fix that.
  * </ol>
  *
  * <p>Confined to one event loop.
@@ -153,7 +153,7 @@ final class RangeParts {
                 again ? ErrorCode.TIMEOUT : cause.code(),
                 "the range may be deleted in part: " + deleted + " of its keys are gone for certain. "
                         + (again ? "The same request again deletes the rest. " : "") + "Shard " + problemShard
-                        // Remove "Nothing was changed" from the shard's error: other keys of the range may be deleted.
+                        // Drop "Nothing was changed": other shards or earlier commands may have deleted keys.
                         + " said: " + cause.getMessage().replace(". Nothing was changed", ""),
                 cause.retryAfterMs());
     }
