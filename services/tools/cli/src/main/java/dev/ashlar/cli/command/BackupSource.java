@@ -33,8 +33,8 @@ record BackupSource(String name, Path file, Backup contents, boolean isTemporary
      * @param argument a file, {@code -} for standard input, {@code s3://BUCKET/KEY} or {@code s3://BUCKET/FOLDER/}
      * @param keyspace the keyspace that the caller needs, or empty for all. Backups in an S3 folder that exclude a
      *     needed keyspace are skipped too
-     * @param isUsed whether the caller will restore or export the backup, which verifies the data of a RocksDB
-     *     checkpoint anyway. If so, a local checkpoint's data is not verified here as well
+     * @param isUsed true if the caller will restore or export the backup. Both verify the data of a backup in RocksDB
+     *     checkpoint format, so this method skips that check for a local file
      */
     static BackupSource of(String argument, Optional<String> keyspace, boolean isUsed, Terminal terminal)
             throws IOException {

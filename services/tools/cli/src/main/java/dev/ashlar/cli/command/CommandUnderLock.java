@@ -19,13 +19,15 @@ import dev.ashlar.client.error.AshlarException;
  *
  * <ol>
  *   <li>{@link HeldLock#keep} renews the lock.
- *   <li>The command gets SIGTERM when the lock is lost, when only a third of its TTL remains by the local clock, or
- *       when this process is terminated. A hanging request does not delay this.
+ *   <li>The command gets SIGTERM when the lock is lost, when renewals have failed until only a third of the lock's TTL
+ *       remains by the local clock, or when this process is terminated. A renewal request that hangs does not delay the
+ *       signal.
  *   <li>Processes that still run after another sixth of the TTL are killed, before anyone else can acquire the lock.
  *   <li>The lock is released when the command has exited.
  * </ol>
  *
- * <p>After a {@code kill -9} of this process, the command keeps running. The fencing token protects against that.
+ * <p>After a {@code kill -9} of this process, the command keeps running without the lock. It should therefore send the
+ * fencing token from its environment with each write, so that the cluster can reject stale writes.
  */
 final class CommandUnderLock {
     private final HeldLock lock;
@@ -93,7 +95,7 @@ final class CommandUnderLock {
             try {
                 return stopReason.get(spare.toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException perhapsRenewed) {
-                // The lock may have been renewed meanwhile: check its remaining time again.
+                // A background renewal may have extended the lock during this wait, so check its remaining TTL again.
             } catch (ExecutionException never) {
                 throw new IllegalStateException(never);
             }

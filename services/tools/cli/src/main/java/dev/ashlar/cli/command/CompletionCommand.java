@@ -172,7 +172,10 @@ public final class CompletionCommand implements Command {
         return (names.isEmpty() ? "" : " names=" + names) + " ;;\n";
     }
 
-    /** Returns what tab completion offers for an argument, such as "keys" or "stores"; empty if it offers no names. */
+    /**
+     * Returns the kind of name that tab completion suggests for an argument, such as "keys" for {@code PREFIX}; empty
+     * if there is nothing to suggest.
+     */
     private static String names(String command, String label) {
         return switch (label) {
             case "KEY", "PREFIX" -> "keys";

@@ -33,7 +33,10 @@ import dev.ashlar.common.syntax.Syntax;
  */
 public final class ImportCommand implements Command {
     private final Comparison comparison = new Comparison();
-    /** Keys whose stored value need not change. {@code --prune} skips their puts, so that watchers get no event. */
+    /**
+     * Input keys that {@code --prune} does not rewrite, so that watchers get no event: keys that already have the
+     * imported value and no TTL on either side, or all existing keys with {@code --if-absent}.
+     */
     private final Set<String> unchanged = new HashSet<>();
     /** Keys under {@code --prefix} that exist in the cluster but not in the input. {@code --prune} deletes them. */
     private final Set<String> obsolete = new LinkedHashSet<>();

@@ -18,7 +18,7 @@ import dev.ashlar.common.error.ErrorCode;
  * Implements {@code ashlar lock --keyspace}. The HTTP lock API, {@code /v1/locks}, is not available in a keyspace, so
  * this class uses the Java client's lease-based lock. It returns the same JSON and errors as {@code /v1/locks}.
  *
- * @param client keeps no connection open, and so need not be closed
+ * @param client the Java client for the keyspace. It keeps no connection open, so it need not be closed
  */
 record KeyspaceLock(AshlarClient client, String name) {
     JsonValue holder() {

@@ -182,7 +182,8 @@ public final class LockCommand implements Command {
         Duration time = Duration.ofMillis(ttlMs);
         // Use a short request timeout, so that an unresponsive store cannot delay the exit while the lock is released.
         try (AshlarClient client = root.client(Math.min(Math.max(ttlMs / 6, CALL_MS_MIN), root.timeoutMs()))) {
-            // Acquiring the lock again as the same owner returns a handle and renews the full TTL.
+            // This owner already holds the lock. Acquire it again through the Java client to get the HeldLock that
+            // renews and releases it. This also restarts the TTL.
             HeldLock lock = client.lock(name, who, time, Duration.ZERO)
                     .orElseThrow(() ->
                             new CliException(ExitCode.REFUSED, "the lock was lost before the command could begin"));

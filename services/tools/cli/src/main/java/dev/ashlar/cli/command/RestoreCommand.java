@@ -37,8 +37,8 @@ public final class RestoreCommand implements Command {
     private static final String ONLY = "--only-keyspace";
     private static final List<String> CONNECTION = List.of("--endpoint", "--context", "--token-file", "--cacert");
     /**
-     * Default of {@code --timeout} for a restore. A stalled write fails only after 10 s, so the other commands' default
-     * of 15 s would leave too little time to retry it.
+     * Default of {@code --timeout} for a restore. A write that stalls takes 10 s to return an error, so the 15 s
+     * default of other commands would leave too little time to retry it.
      */
     private static final long TIMEOUT_MS = 60_000;
 

@@ -15,9 +15,9 @@ import dev.ashlar.common.syntax.Syntax;
  * Asks the coordinators to drain or decommission a store and, with {@code --wait}, polls until that has finished.
  *
  * @param path the last segment of the operation's URL, such as {@code drain}
- * @param field the store's count in {@code GET /v1/cluster}, such as {@code replicas}, that is 0 when the operation has
- *     finished
- * @param left the singular noun for progress messages such as "2 replicas left"
+ * @param field the JSON field to poll in the store's entry of {@code GET /v1/cluster}, such as {@code replicas}. The
+ *     operation has finished when it reaches 0
+ * @param left what {@code field} counts, in the singular: "replica" gives the progress message "2 replicas left"
  */
 record StoreOrder(String path, String field, String left) {
     private static final String WAIT = "--wait";

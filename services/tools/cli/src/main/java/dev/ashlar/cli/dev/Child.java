@@ -75,7 +75,7 @@ final class Child {
         return policy;
     }
 
-    /** Records a planned stop, which resets the restart backoff. */
+    /** Records that the process exited normally or on SIGTERM. This is not a crash, so the restart backoff is reset. */
     void stopped() {
         ready = false;
         policy = RestartPolicy.FRESH;

@@ -9,9 +9,9 @@ import java.nio.charset.StandardCharsets;
  * Watchdog that stops the cluster's processes if {@code ashlar dev} dies, even by {@code kill -9}.
  *
  * <p>A small shell script reads the pids from a pipe that only this process holds open. If the pipe closes without the
- * line {@code done}, this process has died, and the script sends SIGTERM to all pids. It repeats the signal, since a
- * second SIGTERM makes a server stop without waiting for the coordinators' permission. Until then the script is blocked
- * in a read and uses no CPU.
+ * line {@code done}, this process has died, and the script sends SIGTERM to all pids. It repeats the signal: after one
+ * SIGTERM, a server waits until the coordinators confirm that it can safely stop, and a second ends that wait. While
+ * {@code ashlar dev} runs, the script blocks on the pipe and uses no CPU.
  */
 final class Guard implements Closeable {
     /** The watchdog script. It ignores signals, since Ctrl-C reaches the terminal's whole foreground process group. */

@@ -11,7 +11,7 @@ import java.util.List;
 /** Reads the last lines of a process's log for error messages, and rotates large logs. */
 final class LogTail {
     private static final int TAIL_BYTES_MAX = 64 << 10;
-    /** The phrase that stores and coordinators log when a setting or a disk prevents their start. */
+    /** Text that identifies a server's fatal startup error in its log, such as a bad setting or an unusable disk. */
     private static final String REASON = "does not start";
 
     private static final int REASON_LINES = 3;

@@ -9,7 +9,8 @@ import java.util.List;
 
 /**
  * Reserves the TCP ports of one {@code ashlar dev}. Its processes take seconds to start listening, and do not listen
- * during a restart. Another {@code ashlar dev} would then find the ports free, and its stores would join this cluster.
+ * during a restart. Without a reservation, a second {@code ashlar dev} could find the ports free at those times and use
+ * them too, and its stores would join this cluster.
  *
  * <p>A port is reserved by binding the UDP port with the same number. The OS grants that to one process, across all
  * users, and frees it however the process exits.

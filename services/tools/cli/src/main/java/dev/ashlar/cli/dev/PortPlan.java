@@ -4,9 +4,10 @@ import dev.ashlar.launch.Ports;
 import dev.ashlar.launch.Service;
 
 /**
- * The ports of a development cluster. For the API, management and peers, store i uses 8080+i, 9000+i and 8090+i, and
- * coordinator i uses 8180+i, 9100+i and 8190+i. Store i may use 2379+i for etcd's API. One offset shifts all ports. The
- * ranges do not overlap with up to ten processes of each kind.
+ * The ports of a development cluster. Store number i uses 8080+i for the HTTP API, 9000+i for management, 8090+i for
+ * peer traffic and, if enabled, 2379+i for etcd's API. Coordinator number i uses 8180+i (API), 9100+i (management) and
+ * 8190+i (peers). {@code --port-offset} is added to every port. The ranges do not overlap with up to ten processes of
+ * each kind.
  */
 public record PortPlan(int offset) {
     /** Maximum number of stores, and of coordinators. With more, the API ports would overlap the peer ports. */

@@ -36,9 +36,9 @@ final class Probe {
     }
 
     /**
-     * Returns the number of shards with a leader, according to the first store that responds; -1 if none does. This
-     * probe has no token, so after a 401 it returns the total number of shards, and startup relies on the stores'
-     * readiness checks alone.
+     * Returns the number of shards with a leader, according to the first store that responds; -1 if none does. The
+     * request has no bearer token, so it gets a 401 if authentication is on. All shards are then assumed to have a
+     * leader, and startup relies on the stores' readiness checks alone.
      */
     int shardsWithLeader(List<String> storeUrls, int shards) throws InterruptedException {
         for (String url : storeUrls) {
@@ -64,8 +64,9 @@ final class Probe {
     }
 
     /**
-     * Whether a store lists all the named keyspaces; false if the request fails. This probe has no token, so a 401
-     * counts as true: the store's readiness check, which has already passed, also waits for the keyspaces.
+     * Whether a store lists all the named keyspaces; false if the request fails. The request has no bearer token, so it
+     * gets a 401 if authentication is on. The result is then true: the store has already reported ready, which it does
+     * only once the keyspaces exist.
      *
      * @throws CliException if a keyspace cannot be created, because its name is reserved or the on-disk format is too
      *     old, for example

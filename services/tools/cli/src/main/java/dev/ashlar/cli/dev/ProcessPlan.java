@@ -48,7 +48,7 @@ public final class ProcessPlan {
             environment.putAll(onAllAddresses(System.getenv()));
         }
         if (service == Service.STORE) {
-            // By default a store sizes its caches for the whole container, but here several stores share it.
+            // Limit RocksDB's memory. The defaults assume one store per container, but here several share the memory.
             environment.put("ASHLAR_BLOCK_CACHE_BYTES", Integer.toString(ROCKSDB_BYTES));
             environment.put("ASHLAR_MEMTABLE_BYTES", Integer.toString(ROCKSDB_BYTES));
             if (!options.keyspaces().isEmpty()) {

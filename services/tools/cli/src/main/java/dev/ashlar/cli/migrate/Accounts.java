@@ -25,15 +25,16 @@ record Accounts(boolean isEnabled, Map<String, List<String>> users, Map<String, 
     static final int BYTES_MAX = 1 << 20;
 
     /**
-     * Placeholder hash for a migrated user whose password is unknown; it matches no password. An empty hash is not
-     * used, since such a user could never be given a password later.
+     * Placeholder hash for a migrated user whose password is unknown; it matches no password. An empty hash would
+     * instead mark the user as passwordless, and a passwordless user cannot be given a password later.
      */
     private static final String NO_PASSWORD_YET = "!";
 
     private static final int TOKEN_KEY_BYTES = 32;
 
     /**
-     * Whether the migrated keyspace could be administered: authentication is off, or a root user's password is known.
+     * Whether anyone will have admin access to the keyspace after the migration: either authentication is off, or
+     * {@code passwords} includes a user with the root role.
      */
     boolean hasAdministrator(Map<String, String> passwords) {
         return !isEnabled

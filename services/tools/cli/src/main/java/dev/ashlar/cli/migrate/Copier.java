@@ -28,8 +28,8 @@ import dev.ashlar.cli.output.ValuePreview;
  */
 final class Copier implements AutoCloseable {
     /**
-     * Maximum number of revisions by which a migration may lag behind etcd and still resume its watch. etcd loads all
-     * missed changes into memory at once.
+     * Maximum number of revisions by which a migration may lag behind etcd and still resume its watch. A resumed watch
+     * makes etcd load all missed changes at once, so a longer backlog could exhaust etcd's memory.
      */
     static final long BACKLOG_MAX = 10_000;
 
@@ -55,8 +55,8 @@ final class Copier implements AutoCloseable {
     private int repeated;
 
     /**
-     * Bounded cache of keys that have changed since the copy began. Only a key's first change requires reading its old
-     * version from etcd, so the cache saves that read for each later change.
+     * Bounded cache of keys that changed in etcd before the migration's scan reached them. On a key's first change, its
+     * original version is read from etcd and copied. The cache avoids repeating that read on later changes.
      */
     private final Set<ByteBuffer> changed = new HashSet<>();
 
@@ -80,7 +80,8 @@ final class Copier implements AutoCloseable {
 
     /**
      * Whether resuming a watch this many revisions back could overload etcd, which loads all missed changes at once.
-     * Their size is unknown, so the database size serves as an upper bound.
+     * The size of those changes is unknown, but cannot exceed that of etcd's database, so a small database is allowed a
+     * longer backlog.
      */
     static boolean isTooFarBehind(Source source, long revisions) throws InterruptedException {
         return revisions > BACKLOG_MAX
@@ -169,8 +170,8 @@ final class Copier implements AutoCloseable {
     }
 
     /**
-     * For keys that these watch events overwrite or delete before the scan of etcd's keys has reached them, copies the
-     * version that existed when the migration began. The scan would no longer find that version.
+     * Copies the original version, as of the migration's start, of each key that these watch events overwrite or delete
+     * and that the key scan has not reached yet. The scan reads at a later revision, so it would miss that version.
      */
     private void addReplaced(List<Source.Change> changes) throws InterruptedException {
         if (changedBytes > CHANGED_BYTES_MAX) {
