@@ -10,12 +10,12 @@ import java.util.stream.IntStream;
  * The processes of a cluster and the settings that each of them needs.
  *
  * @param shards the number of shards of a new cluster
- * @param data the parent of the processes' data directories, which are named after them
+ * @param data the directory that holds one data directory per process, each named after its process
  */
 public record ClusterPlan(int stores, int coordinators, int shards, Path data, PortsOf ports) {
     private static final int REPLICAS_MAX = 3;
 
-    /** Assigns the ports of each process. */
+    /** Maps a store or coordinator, given by its ordinal, to its HTTP, management and peer ports. */
     @FunctionalInterface
     public interface PortsOf {
         Ports of(Service service, int ordinal);
@@ -56,7 +56,7 @@ public record ClusterPlan(int stores, int coordinators, int shards, Path data, P
         // Limit malloc arenas, as the container images do. Otherwise each thread that reads from RocksDB gets an arena
         // of its own, which can grow to the size of the block cache and is not returned to the system.
         environment.put("MALLOC_ARENA_MAX", "2");
-        // Plain-text logs, since people read them directly.
+        // Make the process log plain text instead of JSON, since people read a local cluster's logs directly.
         environment.put("QUARKUS_LOG_CONSOLE_JSON_ENABLED", "false");
         environment.put("QUARKUS_CONSOLE_COLOR", "false");
         if (service == Service.COORDINATOR) {

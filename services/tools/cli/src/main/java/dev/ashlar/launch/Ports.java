@@ -11,7 +11,7 @@ public record Ports(int http, int management, int peer) {
         return List.of(http, management, peer);
     }
 
-    /** The base URL of the API. */
+    /** The base URL of the HTTP API of the store or coordinator that listens on these ports. */
     public String url() {
         return "http://127.0.0.1:" + http;
     }

@@ -99,7 +99,10 @@ public final class StartCacheRecorder {
         process.start();
     }
 
-    /** Repeats a request until it succeeds. */
+    /**
+     * Repeats an HTTP request to the temporary cluster until it returns a 2xx status. Fails after {@link #SECONDS_MAX}
+     * seconds, or if one of the cluster's processes exits.
+     */
     private void awaitSuccess(HttpRequest.Builder builder) throws IOException, InterruptedException {
         HttpRequest request = builder.timeout(Duration.ofSeconds(SECONDS_MAX)).build();
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);

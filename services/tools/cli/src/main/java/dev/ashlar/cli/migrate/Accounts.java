@@ -21,7 +21,10 @@ import static dev.ashlar.common.protobuf.ProtoWriter.text;
 record Accounts(boolean isEnabled, Map<String, List<String>> users, Map<String, List<byte[]>> roles) {
     static final String ROOT = "root";
 
-    /** Maximum size of a keyspace's {@link #encoded} users and roles. */
+    /**
+     * Maximum size in bytes of the {@link #encoded} users and roles that a keyspace can store. An etcd with more cannot
+     * be migrated.
+     */
     static final int BYTES_MAX = 1 << 20;
 
     /**

@@ -92,7 +92,7 @@ final class Copier implements AutoCloseable {
         return position.changes() == 0 ? position.revision() : position.revision() - 1;
     }
 
-    /** The etcd revision of the latest change that the migration has processed. */
+    /** The revision of the latest etcd change that has been written to the target keyspace or buffered for it. */
     long revision() {
         return writer.position().revision();
     }
@@ -170,8 +170,9 @@ final class Copier implements AutoCloseable {
     }
 
     /**
-     * Copies the original version, as of the migration's start, of each key that these watch events overwrite or delete
-     * and that the key scan has not reached yet. The scan reads at a later revision, so it would miss that version.
+     * Copies the original version of each key that these watch events change before {@link #copyKeys} reaches it. The
+     * target keyspace needs that version because it keeps etcd's history from the migration's start. {@code copyKeys}
+     * would miss it, since it reads each page at the latest copied revision.
      */
     private void addReplaced(List<Source.Change> changes) throws InterruptedException {
         if (changedBytes > CHANGED_BYTES_MAX) {
@@ -200,8 +201,8 @@ final class Copier implements AutoCloseable {
     // ---- Scanning and comparing etcd's keys
 
     /**
-     * Copies etcd's latest changes, and then reads etcd's next page of keys at the revision just reached, so that the
-     * page is consistent with the changes copied so far.
+     * Brings the target keyspace up to date with the watch on etcd, and then reads etcd's next page of keys. The read
+     * uses the revision of the last copied watch event, so that the page and the keyspace reflect the same moment.
      */
     private Source.Page pageAfter(byte[] last) throws InterruptedException {
         while (true) {
@@ -287,8 +288,8 @@ final class Copier implements AutoCloseable {
     }
 
     /**
-     * Writes etcd's leases, given as TTL in seconds by lease ID, to the target keyspace. The TTLs start to run when the
-     * keyspace is opened to clients.
+     * Writes etcd's leases, given as originally granted TTL in seconds by lease ID, to the target keyspace. The TTLs
+     * start to run when the migration finishes and the keyspace begins to serve clients.
      */
     void copyLeases(Map<Long, Long> leases) throws InterruptedException {
         for (Map.Entry<Long, Long> lease : leases.entrySet()) {

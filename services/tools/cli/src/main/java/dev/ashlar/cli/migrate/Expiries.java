@@ -6,8 +6,8 @@ import java.util.Set;
 
 /**
  * Distinguishes lease expiries in the source etcd from client writes. An expiry is the deletion of a key whose lease
- * has ended. A migration may safely miss such a deletion: nobody renews the copied lease, so it expires in the target
- * keyspace too.
+ * has ended. Such a deletion is harmless even after the migration has stopped copying changes: the lease's owner no
+ * longer renews it, so its copy expires in the target keyspace too.
  */
 final class Expiries {
     private Expiries() {}
@@ -20,9 +20,9 @@ final class Expiries {
         if (from == to) {
             return true;
         }
-        // Each revision caused by a lease expiry deletes at least one key, so if etcd's key count fell by less than the
-        // number of revisions, a client has written. Check this before opening a watch, which would make etcd load all
-        // those writes into memory.
+        // If only leases expired, each revision between `from` and `to` deleted at least one key, so a smaller drop in
+        // the key count proves a client write. Check this first: the watch below, which inspects each change, would
+        // make etcd load all those writes into memory.
         if (to < from || source.keyCount(from).orElse(0L) - source.keyCount(to).orElse(Long.MAX_VALUE) < to - from) {
             return false;
         }

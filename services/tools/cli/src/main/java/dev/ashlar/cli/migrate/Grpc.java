@@ -175,8 +175,8 @@ final class Grpc implements AutoCloseable {
         }
 
         /**
-         * Reads the next few protobuf fields of a streamed response, so that a large message is never held in memory
-         * whole. Empty when the call has ended.
+         * Reads about 256 KiB of whole protobuf fields from the response stream, stopping early at the end of a
+         * message. This avoids holding a large message in memory. Returns empty when the gRPC call has ended.
          */
         Optional<Piece> nextPiece() throws IOException {
             if (unread == 0 && !beginMessage()) {

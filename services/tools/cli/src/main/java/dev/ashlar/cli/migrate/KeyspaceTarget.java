@@ -26,11 +26,14 @@ import static dev.ashlar.common.protobuf.ProtoWriter.number;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * The target keyspace of a migration, accessed through {@code POST /v1/keyspaces/{name}/copy}. The field numbers are
- * those of state.proto.
+ * The target keyspace of a migration, accessed through {@code POST /v1/keyspaces/{name}/copy}. This class encodes and
+ * decodes the protobuf bodies by field number; see {@code CopyStep} and {@code CopyStatus} in state.proto.
  */
 final class KeyspaceTarget implements Target {
-    /** The operations of the {@code /copy} endpoint. Their ordinals are the enum numbers in state.proto. */
+    /**
+     * The operations that a migration can request on its target keyspace. Do not reorder them: their ordinals are sent
+     * as the values of {@code CopyStep.Kind} in state.proto.
+     */
     private enum Kind {
         STATUS,
         BEGIN,

@@ -27,7 +27,8 @@ import dev.ashlar.common.password.Passwords;
  *   <li>Close the empty keyspace to clients, or resume an interrupted migration into it.
  *   <li>Copy the keys and compare them with etcd's, while applications keep writing to etcd.
  *   <li>Keep copying etcd's changes until the operator has stopped those applications.
- *   <li>Copy the last changes, the leases and the users. Open the keyspace if no client has written meanwhile.
+ *   <li>Copy the last changes, the leases and the users. Then open the keyspace to clients. If a client wrote to etcd
+ *       during this step, the keyspace stays closed and the step must be repeated.
  * </ol>
  *
  * <p>Only the last step needs a pause in writes, and its duration does not depend on the number of keys.
@@ -74,8 +75,8 @@ public final class Migration implements AutoCloseable {
 
     private boolean mayBeOpen;
     /**
-     * etcd's revision when the latest cutover attempt began. If a client writes to etcd after this revision, the
-     * attempt fails and the target keyspace stays closed.
+     * etcd's revision at the start of the latest attempt to finish the migration. If a client writes to etcd after this
+     * revision, the attempt fails and the target keyspace continues to refuse clients.
      */
     private long quietSince;
 
@@ -196,8 +197,10 @@ public final class Migration implements AutoCloseable {
     // ---- Checks of the source etcd and the target keyspace
 
     /**
-     * Warns of anything that would keep etcd's clients from using the keyspace. {@code sourceBytes} is the size of
-     * etcd's data, for the quota and disk space checks. Once the data is copied, pass 0 to use the keyspace's size.
+     * Warns of anything that would keep etcd's clients from using the target keyspace.
+     *
+     * @param sourceBytes the size of etcd's data, for the quota and disk space checks; may be 0 once the data is
+     *     copied, since the target keyspace then reports that size itself
      */
     private Readiness checkReadiness(long sourceBytes) throws InterruptedException {
         Status status = target.status(0);
@@ -283,8 +286,10 @@ public final class Migration implements AutoCloseable {
     }
 
     /**
-     * Checks that no client has written to the source etcd since the cutover at {@code revision}, and fails otherwise.
-     * Returns true if etcd has since deleted keys because their leases ended, which does not count as a client write.
+     * Fails if a client has written to the source etcd since the migration finished at {@code revision}. Deletions of
+     * keys whose leases ended do not count as writes.
+     *
+     * @return whether there were such deletions; the operator is told, since those keys may still be in the keyspace
      */
     private boolean checkUnmoved(long revision) throws InterruptedException {
         err.println("the keyspace " + target.name() + " was opened at revision " + revision
@@ -330,8 +335,8 @@ public final class Migration implements AutoCloseable {
     /** Decides whether an interrupted copy is resumed or restarted, and prints the decision. */
     private boolean continues(Target.Position position) throws InterruptedException {
         long backlog = source.revision() - position.revision();
-        // A negative backlog means that etcd's revision went backwards, as after a restore from a snapshot. Skip the
-        // checks that read etcd at the copied revision; Copier reports the error later.
+        // If etcd's revision is below the last one copied, as after a restore from a snapshot, skip the compaction and
+        // identity checks: they would read a revision that etcd does not have. Copier reports the error later.
         if (backlog >= 0) {
             if (!Copier.canContinue(source, position)) {
                 err.println("etcd has compacted the changes after revision " + position.revision() + "; starting over");
@@ -402,8 +407,8 @@ public final class Migration implements AutoCloseable {
     }
 
     /**
-     * Copies the last changes, the leases and the users, and opens the keyspace to clients. Returns how long that took,
-     * or empty if a client wrote to etcd meanwhile and the keyspace stays closed.
+     * Copies the last changes, the leases and the users, and opens the keyspace to clients. Returns how long that took.
+     * If a client wrote to etcd meanwhile, leaves the keyspace closed and returns empty.
      */
     private Optional<Duration> cutOver(long id, Copier copier) throws InterruptedException {
         long start = System.nanoTime();

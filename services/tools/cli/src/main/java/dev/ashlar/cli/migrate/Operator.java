@@ -32,7 +32,10 @@ final class Operator {
         this.terminal = terminal;
     }
 
-    /** Waits up to {@code waitMs} for the operator's confirmation. */
+    /**
+     * Waits up to {@code waitMs} for the operator to confirm that clients have stopped writing to etcd. Returns
+     * {@code NONE_YET} on timeout.
+     */
     Reply poll(long waitMs) throws InterruptedException {
         if (!isReading) {
             isReading = true;
@@ -58,7 +61,7 @@ final class Operator {
         }
     }
 
-    /** Reads a line. Returns null at the end of the input, and on a read error. */
+    /** Reads a line of the operator's reply from standard input. Returns null at end of input or on a read error. */
     private static String readLine(BufferedReader in) {
         try {
             return in.readLine();

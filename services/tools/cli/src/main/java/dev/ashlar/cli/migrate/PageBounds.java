@@ -30,7 +30,10 @@ final class PageBounds {
         return keys;
     }
 
-    /** Returns the {@code range_end} for the page that follows the key {@code last}. */
+    /**
+     * Returns the {@code range_end} for reading etcd's next page of keys: the end of the keys that share a prefix with
+     * {@code last}. A limit alone would be slow, since etcd counts all keys in the range, even beyond the limit.
+     */
     byte[] end(byte[] last) {
         prefixLength = Math.min(prefixLength, last.length);
         for (int length = prefixLength; length > 0; length--) {
@@ -44,8 +47,9 @@ final class PageBounds {
     }
 
     /**
-     * Tunes the next range request after a response that reached its key limit. Scales the limit towards responses of 4
-     * MiB, and narrows the key range if it held too many keys, since etcd counts all of them for each request.
+     * Tunes the next range request after a response that reached its key limit. Scales the limit towards 4 MiB per
+     * response. Narrows the key range if it held more than {@link #COUNTED_GOAL} keys, since etcd spends time counting
+     * every key in the range, even beyond the limit.
      */
     void wasFull(long bytes, long counted) {
         keys = Math.clamp(BYTES_GOAL * keys / Math.max(1, bytes), 1, Math.min(2 * keys, KEYS_MAX));
@@ -64,7 +68,10 @@ final class PageBounds {
         return hadEnd;
     }
 
-    /** Lowers the number of keys per request after a failure. Returns false if it was already one. */
+    /**
+     * Lowers the key limit after a range request to etcd timed out or its response was too large, so that the retry
+     * gets a smaller response. Returns false if the limit was already one.
+     */
     boolean shrink() {
         boolean wasLarger = keys > 1;
         keys = Math.max(1, keys / 8);

@@ -50,8 +50,9 @@ final class PartWriter {
     }
 
     /**
-     * Buffers the next key from the ordered scan of etcd's keys. Scanned keys and watch events must not share a batch,
-     * so call {@link #flush} when switching between them.
+     * Buffers the next key from the ordered scan of etcd, to be written to the target keyspace. Call {@link #flush}
+     * when switching between scanned keys and watch events: an interrupted scan resumes after a batch's last key, and
+     * watch events can add keys out of order.
      */
     void addNext(KeyValue key) throws InterruptedException {
         addReplaced(key);
@@ -59,8 +60,9 @@ final class PartWriter {
     }
 
     /**
-     * Buffers the original version of a key that was overwritten or deleted in etcd before the migration's scan reached
-     * it. Call this before adding the watch event for that change.
+     * Buffers, for the target keyspace, a key as it was when the migration began. Used for keys that change in etcd
+     * before the scan reaches them. Call this before passing that change to {@link #add}, so that the key's versions
+     * are written oldest first.
      */
     void addReplaced(KeyValue key) throws InterruptedException {
         makeRoom(checked(key));
@@ -74,7 +76,10 @@ final class PartWriter {
         position = new Position(revision, revision == position.revision() ? position.changes() + 1 : 1);
     }
 
-    /** Records that all changes of the current etcd revision have been added. */
+    /**
+     * Marks the current etcd revision as complete, once all its watch events have been passed to {@link #add}. A
+     * reopened watch then starts at the next revision.
+     */
     void endRevision() {
         position = new Position(position.revision(), 0);
     }
@@ -133,7 +138,10 @@ final class PartWriter {
         written = position;
     }
 
-    /** Fails if the data fills the keyspace's quota, since clients could then not write after the cutover. */
+    /**
+     * Fails if {@code bytes}, the total size of the migrated data, reaches the keyspace's quota, since clients could
+     * then not write after the migration.
+     */
     static void checkQuota(Target target, long bytes, long quotaBytes) {
         if (quotaBytes > 0 && bytes >= quotaBytes) {
             throw new CliException(

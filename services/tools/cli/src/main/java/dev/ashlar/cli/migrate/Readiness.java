@@ -11,7 +11,8 @@ import dev.ashlar.common.protobuf.KeyspaceSetup;
  * The result of checking whether etcd's clients will be able to use a keyspace after the migration.
  *
  * @param endpoint the keyspace's URL for etcd clients; empty if etcd's API is off, or if the store does not report it
- * @param canConnect whether etcd's API is on, the keyspace's host name is known, and any required token exists
+ * @param canConnect whether etcd's API is on, the host name by which clients select the keyspace is known to resolve,
+ *     and the keyspace has a client access token if the cluster requires one
  * @param warnings messages for the operator, each with a configuration problem and its fix
  */
 public record Readiness(Optional<String> endpoint, boolean canConnect, boolean needsToken, List<String> warnings) {
@@ -25,8 +26,9 @@ public record Readiness(Optional<String> endpoint, boolean canConnect, boolean n
     private static final long SUGGESTED_QUOTA_MIB_MIN = 256;
 
     /**
-     * Checks the target keyspace's client access, quota, disk space and automatic compaction. {@code bytes} is the
-     * total size of the data to migrate, part of which may be copied already.
+     * Collects warnings about the target keyspace: clients cannot connect, the quota is missing or tight, disk space is
+     * short, or automatic compaction is off. {@code bytes} is the total size of the data to migrate, part of which may
+     * be copied already.
      */
     static Readiness of(String keyspace, KeyspaceSetup setup, Target.Status status, long bytes) {
         List<String> warnings = connection(keyspace, setup);
@@ -44,7 +46,8 @@ public record Readiness(Optional<String> endpoint, boolean canConnect, boolean n
             warnings.add("the data (" + Size.of(bytes) + ") takes more than half of the quota ("
                     + Size.of(status.quotaBytes()) + "), which must also hold the history. " + setQuota);
         }
-        // RocksDB needs disk space for a second copy of the data while it compacts.
+        // Expect free disk space of twice the data size, less what is already copied: RocksDB keeps a second copy of
+        // the data while it compacts.
         long neededBytes = 2 * bytes - Math.min(bytes, status.bytes());
         if (setup.spareBytes() < neededBytes) {
             warnings.add("a store has " + Size.of(setup.spareBytes()) + " of disk space to spare and needs "

@@ -8,7 +8,10 @@ import java.util.stream.Gatherers;
 
 /** The etcd that is migrated. A call that fails permanently throws a {@code CliException}. Not thread-safe. */
 interface Source extends AutoCloseable {
-    /** Maximum number of changed keys whose previous versions one call of {@link #replacedBy} reads from etcd. */
+    /**
+     * Maximum number of watch events per call of {@link #replacedBy}, which reads the key versions that the events
+     * overwrote or deleted. Split longer lists with {@link #batches}.
+     */
     int BATCH_MAX = 32;
 
     /** A sorted page of keys, and whether it is the last page. Only the last page can be empty. */
@@ -67,7 +70,7 @@ interface Source extends AutoCloseable {
 
     List<Long> leases() throws InterruptedException;
 
-    /** The time to live with which a lease was granted; empty if it has ended. */
+    /** The TTL in seconds with which a lease was granted; empty if the lease has expired or been revoked. */
     OptionalLong grantedTtlS(long lease) throws InterruptedException;
 
     Accounts accounts() throws InterruptedException;

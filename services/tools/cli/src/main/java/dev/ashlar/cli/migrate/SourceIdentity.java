@@ -13,21 +13,27 @@ import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
 
 /**
- * Compares keys to verify that a keyspace was copied from this etcd. The cluster ID does not prove it: etcd derives the
- * ID from its peer URLs and its cluster token, so all etcds with default settings share one.
+ * Verifies that a keyspace was copied from a given etcd, by comparing the keys, values and revisions of the two. The
+ * cluster ID does not prove it: etcd derives the ID from its peer URLs and its cluster token, so all etcds with default
+ * settings share one.
  */
 final class SourceIdentity {
-    /** Which fields of a migrated key can be read back from Ashlar and compared with the original in etcd. */
+    /**
+     * Which fields of a migrated key can be read back from Ashlar and compared with the original in etcd. After a
+     * migration has finished, stores of release 0.2.0 expose fewer fields than later releases do.
+     */
     private enum Evidence {
         ALL_FIELDS,
         /**
-         * Compare only each key's value and revision, as listed by the HTTP API. Stores of release 0.2.0 offer this
-         * tool no other way to read a keyspace after its migration has finished.
+         * Compare each migrated key's value and mod revision with etcd's, but not its create revision, version or
+         * lease. After a migration, stores of release 0.2.0 no longer serve {@link Target#keysAfter}, and their HTTP
+         * key listing has only those two fields.
          */
         VALUE_AND_REVISION,
         /**
-         * Compare only each key's value with etcd's. Used when the keyspace {@code default} is read through the HTTP
-         * API, whose revisions for that keyspace may differ from etcd's.
+         * Identify the source etcd by the keys' values alone, ignoring their revisions. Used when the keyspace
+         * {@code default} is listed through the HTTP API: unlike other keyspaces, it may report different revisions
+         * there than through etcd's API.
          */
         VALUE
     }
@@ -52,8 +58,9 @@ final class SourceIdentity {
     }
 
     /**
-     * Checks, before an interrupted migration resumes, that its keys came from this etcd, and fails otherwise.
-     * Comparing the first page of keys suffices, since all keys are compared before the cutover.
+     * Fails if the keys that an interrupted migration has copied differ from this etcd's. This is only an early check
+     * for a wrong etcd, so it reads just etcd's first page of keys. The resumed migration compares all keys before it
+     * finishes.
      */
     static void checkUnfinished(Source source, Target target, long revision) throws InterruptedException {
         Optional<Source.Page> first = source.keysAfter(new byte[0], revision);
@@ -64,7 +71,8 @@ final class SourceIdentity {
     }
 
     /**
-     * Verifies that a keyspace was migrated from this etcd at the given revision, and fails if their keys disagree.
+     * Verifies that this etcd was the source of a migration that finished at {@code revision}. Fails if the migrated
+     * keys differ in name, value or metadata from etcd's keys at that revision.
      *
      * @return false if the check is inconclusive: clients have deleted the migrated keys, etcd has compacted that
      *     revision, or the stores run release 0.2.0, which cannot list all keys with their etcd revisions
@@ -79,8 +87,8 @@ final class SourceIdentity {
         if (evidence != Evidence.ALL_FIELDS && target.listedAfter(new byte[0]).isEmpty()) {
             return false;
         }
-        // If only values can be compared and the keyspace has changed since the migration, a mismatch proves nothing:
-        // it could come from a client's write as well as from a different etcd.
+        // Without comparable revisions, a value that a client wrote after the migration looks like one copied from a
+        // different etcd. So if the keyspace has changed, its source cannot be confirmed.
         if (evidence == Evidence.VALUE && !isUnchanged(target, revision)) {
             return false;
         }
@@ -105,8 +113,9 @@ final class SourceIdentity {
     }
 
     private static Evidence evidence(Target target, long revision) throws InterruptedException {
-        // Detect stores of release 0.2.0: once a migration has finished, their response to keysAfter() lacks the copied
-        // etcd revision. Their keys must be listed through the HTTP API, which has fewer fields to compare.
+        // keysAfter() returns all fields of each key, but stores of release 0.2.0 do not serve it after a migration:
+        // their response lacks the revision at which the migration finished. For those stores, fall back to the HTTP
+        // key listing, which has only values and mod revisions.
         if (target.keysAfter(new byte[0]).position().revision() == revision) {
             return Evidence.ALL_FIELDS;
         }
@@ -141,8 +150,8 @@ final class SourceIdentity {
 
     private Optional<String> difference(KeyValue original, KeyValue copy) {
         if (evidence == Evidence.ALL_FIELDS) {
-            // If a client has updated the key in Ashlar since the migration, only its create revision must still match
-            // the original in etcd.
+            // A client's update after the migration can change every field of a key except its create revision. For an
+            // updated key, a matching create revision is therefore enough evidence that it came from this etcd.
             return copy.modRevision() <= revision || copy.createRevision() != original.createRevision()
                     ? original.difference(copy)
                     : Optional.empty();

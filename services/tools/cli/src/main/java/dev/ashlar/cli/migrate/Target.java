@@ -39,7 +39,10 @@ interface Target {
      */
     record Progress(long source, long base, Position position, byte[] lastKey) {}
 
-    /** The state, size and quota of the target keyspace. {@code quotaBytes} is 0 if there is no quota. */
+    /**
+     * The target keyspace's migration state (such as empty or copying), and its size and quota in bytes.
+     * {@code quotaBytes} is 0 if there is no quota.
+     */
     record Status(State state, Progress progress, long keyspaceRevision, long bytes, long quotaBytes) {}
 
     /**
@@ -52,8 +55,8 @@ interface Target {
      * A batch of etcd's keys, watch events and leases that one request writes to the target keyspace.
      *
      * @param keys the keys as they were when the migration began
-     * @param advances whether {@code keys} come from the ordered scan of etcd, so that an interrupted scan can resume
-     *     after the last of them
+     * @param advances whether the resume point of the ordered scan of etcd moves to the last of {@code keys}; false for
+     *     keys that were read out of order because they changed before the scan reached them
      * @param leases TTL in seconds by lease ID
      */
     record Part(
@@ -83,14 +86,16 @@ interface Target {
     Status begin(long source, long base) throws InterruptedException;
 
     /**
-     * Writes a batch of etcd's keys, watch events and leases to the keyspace. Takes effect only if etcd's change
-     * history has been copied exactly up to {@code at}.
+     * Writes a batch of etcd's keys, watch events and leases to the keyspace.
+     *
+     * @param at the position of the last etcd change copied before this batch. If the keyspace is at another position,
+     *     as with a delayed duplicate request, the call writes nothing and only returns the status.
      */
     Status write(long source, Position at, Part part) throws InterruptedException;
 
     /**
-     * Deletes the leases that were copied from etcd into the keyspace. Takes effect only if etcd's change history has
-     * been copied exactly up to {@code at}.
+     * Deletes the leases copied by an earlier attempt to finish the migration, since they may have ended in etcd. To
+     * guard against stale requests, does nothing unless {@code at} is the position of the last etcd change copied.
      */
     void clearLeases(long source, Position at) throws InterruptedException;
 
@@ -98,16 +103,20 @@ interface Target {
     Page keysAfter(byte[] last) throws InterruptedException;
 
     /**
-     * Lists a migrated keyspace's keys after {@code last} through the HTTP API; the list is empty if no keys remain.
-     * That API omits binary and long keys, and reports only each key's value and the revision of its last change.
-     * Returns an empty Optional if access is denied, as when the keyspace has etcd's authentication enabled.
+     * Lists a migrated keyspace's keys after {@code last} through the HTTP API, with only their values and mod
+     * revisions. That API omits binary keys and keys longer than 1,024 bytes.
+     *
+     * @return the next keys, or an empty list if none remain. The Optional itself is empty only if access is denied, as
+     *     when the keyspace has etcd's authentication enabled.
      */
     Optional<List<KeyValue>> listedAfter(byte[] last) throws InterruptedException;
 
     /**
-     * Finishes the migration by opening the keyspace to clients. Takes effect only if etcd's change history has been
-     * copied exactly up to {@code at}, and the keyspace holds the expected number of leases.
+     * Finishes the migration by opening the keyspace to clients. Does nothing unless the keyspace matches both
+     * {@code at} and {@code leases}.
      *
+     * @param at the position in etcd's history of the last change that the caller copied
+     * @param leases the number of leases that the caller copied
      * @param auth the users and roles; see {@link Accounts#encoded}
      */
     Status cutOver(long source, Position at, int leases, byte[] auth) throws InterruptedException;

@@ -33,7 +33,11 @@ public final class ClusterTables {
 
     private ClusterTables() {}
 
-    /** Prints the cluster's status. {@code keyspaces} is a formatted line about their quota usage, or empty. */
+    /**
+     * Prints the cluster's status.
+     *
+     * @param keyspaces a formatted line about the quota usage of the cluster's keyspaces; empty to omit the line
+     */
     public static void print(ClusterView reported, String keyspaces, Terminal terminal) {
         ClusterView view = Health.complete(reported);
         Colors colors = Colors.of(terminal);
@@ -65,8 +69,8 @@ public final class ClusterTables {
         }
         summary(view).ifPresent(text -> {
             out.println();
-            // The summary may begin with a store's name. Prefix it with a label, so that scripts do not mistake it for
-            // that store's table row.
+            // Start the line with a label. The cluster's status summary may begin with a store's name, and scripts
+            // would otherwise mistake the line for that store's table row.
             out.println((view.summary().progressing() ? colors.state("progressing") : "summary") + ": " + text);
         });
         archive(view, Instant.now(), colors).ifPresent(out::println);
@@ -140,7 +144,8 @@ public final class ClusterTables {
         return switch (StoreState.of(store.state())) {
             case LOST -> colors.state("lost");
             case DECOMMISSIONING -> text + ", " + colors.notice("decommissioning");
-            // Omit "draining" for a stopping or stopped store: every shutdown drains, without an operator's request.
+            // Every store drains (hands off its shard leaderships) at shutdown. Do not show a stopping or stopped store
+            // as "draining", which would suggest that an operator had requested a drain.
             case DRAINING ->
                 phase == Phase.STOPPING || phase == Phase.DOWN
                         ? text

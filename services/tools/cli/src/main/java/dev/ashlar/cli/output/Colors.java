@@ -51,7 +51,10 @@ final class Colors {
         return paint(YELLOW, text);
     }
 
-    /** Colours text with the colour of the n-th software version in the timeline chart. */
+    /**
+     * Colours text to identify an Ashlar version in a {@link TimelineChart}, which shows the version that each process
+     * ran over time. {@code n} numbers the versions from 0, in order of first appearance.
+     */
     String version(int n, String text) {
         return paint(VERSIONS.get(n % VERSIONS.size()), text);
     }

@@ -65,8 +65,8 @@ public final class KeyspaceLine {
     }
 
     /**
-     * Returns a message for each unfinished restore, with the command that completes it. The cluster refuses full
-     * backups while a restore is unfinished.
+     * Returns a message for each running or interrupted restore of a keyspace or of the whole cluster, with the command
+     * that completes it. The cluster refuses full backups while a restore is unfinished.
      */
     public static List<String> unfinishedRestores(JsonValue list) {
         boolean isOfCluster = list.path("keys_closed").asBoolean();

@@ -40,7 +40,10 @@ public final class Table {
         lines().forEach(out::println);
     }
 
-    /** Returns the buffered rows as aligned lines and clears the buffer. The header is included only once. */
+    /**
+     * Returns the buffered rows as aligned lines and clears the buffer. Only the first call that returns rows includes
+     * the header.
+     */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         if (rows.size() == 1) {

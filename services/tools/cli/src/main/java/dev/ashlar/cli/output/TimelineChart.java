@@ -153,7 +153,10 @@ final class TimelineChart {
         return timeline.events().stream().anyMatch(event -> isCrash(event) && column(event.atMs()) == column);
     }
 
-    /** Aggregates one metric of the samples by column; NaN for a column without samples. */
+    /**
+     * Returns one value of a metric, such as p99 latency, for each time bucket (column) of the chart. Measurements in
+     * the same bucket are combined with {@code merge}, such as sum or max. An empty bucket yields NaN.
+     */
     private double[] columns(ToDoubleFunction<Sample> figure, DoubleBinaryOperator merge) {
         double[] values = new double[COLUMNS];
         Arrays.fill(values, Double.NaN);
