@@ -6,7 +6,7 @@ import java.util.Map;
 import dev.ashlar.client.http.JsonValue;
 
 /**
- * One put or delete of a bulk import.
+ * One operation of a bulk import: a put, or a delete that the input or {@code --prune} asks for.
  *
  * @param place the item's position in the input, such as "line 12", for error messages
  * @param fields the item's JSON fields for {@code POST /v1/batch}

@@ -29,7 +29,10 @@ final class Documents {
     private boolean ended;
     /** The number of keys according to the field {@code count} in etcdctl's JSON output. */
     private String count = "0";
-    /** Whether input that is being parsed as etcdctl's JSON output has a top-level field that etcdctl never writes. */
+    /**
+     * Whether input that looked like etcdctl's JSON output has a top-level field that etcdctl never writes. If such
+     * input also has no keys, it is rejected as an unknown format instead of being taken for an empty export.
+     */
     private boolean hasForeignFields;
 
     /** Detects the format and reads up to the first document. The stream must support {@code mark}. */
@@ -129,7 +132,10 @@ final class Documents {
         }
     }
 
-    /** Reads the next non-blank line, or a whole object if it is pretty-printed over several lines. */
+    /**
+     * Reads the next record of JSON Lines input: a non-blank line, or a JSON object that is pretty-printed over several
+     * lines. Returns null at the end of the input.
+     */
     private byte[] line() throws IOException {
         while (!ended) {
             ByteArrayOutputStream line = new ByteArrayOutputStream();

@@ -58,7 +58,7 @@ final class DotEnv {
     private final String[] lines;
     private final Assignments assignments;
     private final Items items;
-    /** Index of the current line. */
+    /** Zero-based index of the .env file's line that is being parsed. */
     private int at;
 
     private DotEnv(String text, Items items) {
@@ -79,7 +79,10 @@ final class DotEnv {
         file.assignments.putAll();
     }
 
-    /** Reads the entry that begins on the current line, and returns whether it is an assignment. */
+    /**
+     * Parses the {@code NAME=value} that begins on the current line into {@code assignments}. Returns false if the line
+     * is blank, a comment, or other text, which is reported as invalid.
+     */
     private boolean entry() throws IOException {
         String place = "line " + (at + 1);
         Matcher assignment = ASSIGNMENT.matcher(lines[at]);

@@ -41,7 +41,10 @@ final class DottedKeys {
         }
     }
 
-    /** Flattens a YAML or JSON node at nesting level {@code depth} into one dotted key for each leaf value. */
+    /**
+     * Flattens a YAML or JSON value into one dotted key for each leaf, such as {@code server.port}. {@code depth} is
+     * the value's nesting level (0 for the root), which is checked against the recursion limit.
+     */
     private void add(String key, Tree node, int depth) throws IOException {
         Tree.checkDepth(depth, node.line());
         chars += key.length()

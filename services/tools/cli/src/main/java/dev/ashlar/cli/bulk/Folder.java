@@ -85,8 +85,9 @@ final class Folder {
     }
 
     /**
-     * Whether a path has a component below the imported folder that begins with a dot. Names with two leading dots do
-     * not count, since Kubernetes mounts a ConfigMap's files as symlinks into such a directory ({@code ..data}).
+     * Whether a symlink's target is hidden, like {@code .git/config}, and so must not be imported. Only names below the
+     * imported folder count. Names with two leading dots are allowed, since Kubernetes mounts a ConfigMap's files as
+     * symlinks into {@code ..data}.
      */
     private boolean isHidden(Path real) {
         for (Path name : root.relativize(real)) {

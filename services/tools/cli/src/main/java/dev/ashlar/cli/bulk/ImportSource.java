@@ -31,8 +31,8 @@ public final class ImportSource implements AutoCloseable {
         YAML,
         NESTED_JSON,
         /**
-         * Input that may be YAML or nested JSON, since its file name does not indicate the format. It is parsed as JSON
-         * if it begins with a brace, and as YAML otherwise.
+         * Input for {@code --flatten}, which accepts YAML or JSON, when the file name does not tell which. It is parsed
+         * as JSON if it begins with a brace, and as YAML otherwise.
          */
         NESTED
     }
@@ -160,18 +160,25 @@ public final class ImportSource implements AutoCloseable {
                         + " `consul kv export`. YAML and nested JSON need --flatten. To store a whole file as one value, use `ashlar put KEY @FILE`");
     }
 
-    /** Treats items with a TTL as invalid, for a keyspace that does not support TTLs. */
+    /**
+     * Treats input keys with a TTL as invalid, which fails the import unless {@code --skip} is given. Used for every
+     * keyspace other than {@code default}.
+     */
     public void rejectTtls() {
         allowsTtl = false;
     }
 
-    /** Whether the input is a JSON export, which contains full keys and needs no {@code --prefix}. */
+    /**
+     * Whether the input is in a JSON export format of Ashlar, etcd or Consul. Exported keys already include their
+     * prefix, such as {@code app/}, so they need no {@code --prefix}.
+     */
     public boolean isExport() {
         return format == Format.JSON;
     }
 
     /**
-     * Reads the whole input. An invalid item is counted in the result, and reading continues after it.
+     * Reads the whole input, and passes each valid put or delete to {@code sink}. Invalid ones do not stop the reading;
+     * the returned {@code Items} has their count and error messages.
      *
      * @throws IOException when the input as a whole is unusable: unreadable, of unknown format, empty or incomplete
      */

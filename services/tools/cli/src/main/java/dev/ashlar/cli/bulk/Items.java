@@ -56,7 +56,7 @@ public final class Items {
         return invalid;
     }
 
-    /** Error messages for the first invalid items. */
+    /** Error messages for invalid entries of the import input; at most {@code ERRORS_MAX}, to keep the output short. */
     public List<String> errors() {
         return errors;
     }
@@ -140,7 +140,10 @@ public final class Items {
         reject(place, key, "a value has at most " + Limits.VALUE_BYTES_MAX + " bytes, this one " + bytes);
     }
 
-    /** Records an invalid item. {@code key} is empty when it is not known. */
+    /**
+     * Counts an input entry as invalid, which fails the import unless {@code --skip} is given, and adds a message to
+     * {@code errors} if there is room. {@code key} is empty when it is not known.
+     */
     void reject(String place, String key, String why) {
         if (++invalid <= ERRORS_MAX) {
             errors.add(place + (key.isEmpty() ? "" : ", key " + ValuePreview.printable(key)) + ": " + why);
@@ -148,8 +151,8 @@ public final class Items {
     }
 
     /**
-     * Records a warning about the imported key at {@code place}. Identical warnings are merged into one line, which
-     * gives the number of affected keys, the text {@code what}, and their positions.
+     * Records the warning text {@code what} for the key at {@code place} in the input, such as "line 12". Identical
+     * warnings are merged into one line: "2 keys WHAT (line 12, line 15)".
      */
     void noteKey(String place, String what) {
         Noted noted = keyNotes.computeIfAbsent(what, first -> new Noted());

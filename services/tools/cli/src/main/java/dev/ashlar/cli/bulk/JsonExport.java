@@ -29,8 +29,8 @@ final class JsonExport {
     /** Whether any JSON object read so far has a {@code key} field. Otherwise the input is not a key-value export. */
     private boolean recognized;
     /**
-     * Whether any item read so far has a value or is a delete. If none does by the end of the input, the export was
-     * probably made with {@code --keys-only}, and importing it would write empty values.
+     * Whether the input so far contains a value or a delete operation. Input with neither was probably exported with
+     * {@code --keys-only}, and importing it would write empty values.
      */
     private boolean hasValues;
 
@@ -153,9 +153,8 @@ final class JsonExport {
         }
         byte[] value = base64(key, "value", item.path("value"));
         if (value != null && !item.has("op") && ValuePreview.text(value) == null) {
-            // Exports include the field "op", so an item without it is probably handwritten. Reject it if "value"
-            // decodes to binary data: the author likely meant plain text, such as "test", that happens to be valid
-            // base64.
+            // "value" must be base64, but plain text such as "test" can be valid base64 by accident. So reject a value
+            // that decodes to binary data if the record looks handwritten: it lacks "op", which exports include.
             reject(key, "`value` is base64, and this one does not decode to text. " + PLAIN_TEXT);
         } else if (value != null) {
             items.put(documents.place(), key, value, fields);
@@ -196,7 +195,10 @@ final class JsonExport {
                 : "it needs `key`, and either `text` or `value` (base64)";
     }
 
-    /** Decodes a base64 field. If it is invalid, rejects the item and returns null. */
+    /**
+     * Decodes a base64 field of an input record. On failure, returns null and reports the record as invalid, which
+     * fails the import unless {@code --skip} is given.
+     */
     private byte[] base64(String key, String field, JsonValue text) {
         if (!text.isText() && !text.isNull() && !text.equals(JsonValue.NOTHING)) {
             // Reject non-strings before decoding: asText() would turn a JSON object into an empty string, and the

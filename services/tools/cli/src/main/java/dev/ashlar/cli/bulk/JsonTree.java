@@ -60,7 +60,7 @@ final class JsonTree {
         }
     }
 
-    /** Reads the node that begins at the current token. */
+    /** Parses the JSON object, array or scalar at the parser's current position into a tree. */
     private Tree node(int depth) throws IOException {
         int line = line();
         if (parser.hasToken(JsonToken.START_OBJECT)) {

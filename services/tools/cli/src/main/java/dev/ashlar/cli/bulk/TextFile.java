@@ -48,7 +48,10 @@ final class TextFile {
         return mark == 0xfeff || mark == 0xfffe;
     }
 
-    /** Bytes 0x80 to 0x9f are control characters in ISO 8859-1: a file that has them is in some other encoding. */
+    /**
+     * Whether a .properties file that is not UTF-8 can be read as ISO 8859-1 instead of being rejected. Bytes 0x80 to
+     * 0x9f are control characters in ISO 8859-1, so they indicate some other encoding.
+     */
     private static boolean isLatin1(byte[] bytes) {
         for (byte b : bytes) {
             if ((b & 0xe0) == 0x80) {

@@ -12,7 +12,7 @@ sealed interface Tree {
     /** Maximum nesting of mappings and sequences. */
     int DEPTH_MAX = 64;
 
-    /** The line on which the node begins, from 1. */
+    /** The 1-based line of the YAML or JSON file on which this value begins. */
     int line();
 
     record Scalar(int line, String text) implements Tree {}
@@ -21,7 +21,10 @@ sealed interface Tree {
 
     /** A YAML mapping or JSON object, with its entries in document order. */
     record Mapping(int line, Map<String, Tree> entries) implements Tree {
-        /** Adds an entry. Throws on a duplicate name, since parsers disagree on whether to merge duplicate entries. */
+        /**
+         * Adds a name and its value to this mapping. Throws on a duplicate name, since YAML and JSON parsers disagree
+         * on whether to merge the two values.
+         */
         void add(int nameLine, String name, Tree value) throws IOException {
             if (entries.putIfAbsent(name, value) != null) {
                 throw new IOException(

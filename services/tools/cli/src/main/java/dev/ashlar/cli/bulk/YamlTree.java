@@ -62,7 +62,7 @@ final class YamlTree {
         }
         Matcher oddSpace = ODD_SEPARATOR.matcher(text);
         if (oddSpace.find()) {
-            // With a non-breaking space after the colon, YAML would parse "name: value" as a single string.
+            // Reject a non-breaking space after a colon: YAML would parse "name: value" as a single string.
             throw new IOException("line " + TextFile.lineAt(text, oddSpace.start())
                     + " has a non-breaking space after its colon; use an ordinary space");
         }

@@ -47,7 +47,7 @@ final class Arguments {
 
     /** Builds write options from {@code --idempotency-key} and {@code --if-revision}. Either may be null. */
     static WriteOptions writeOptions(String idempotencyKey, Long ifRevision) {
-        // If the user gives no idempotency key, the Java client generates one for each write that accepts it.
+        // No default for --idempotency-key is needed here: the Java client generates a key where a write needs one.
         WriteOptions options = idempotencyKey == null
                 ? WriteOptions.NONE
                 : WriteOptions.NONE.idempotencyKey(idempotencyKey(idempotencyKey));

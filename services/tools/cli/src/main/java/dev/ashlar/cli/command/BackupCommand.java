@@ -187,7 +187,7 @@ public final class BackupCommand implements Command {
         return Download.to(Path.of(file), source(progress));
     }
 
-    /** Streams the backup into the bucket, so that it needs no local disk space. */
+    /** Streams the backup straight to S3, so that it needs no local disk space. */
     private Backup uploaded(S3Location location, Progress progress) throws IOException, InterruptedException {
         String name = location.name().isEmpty() ? StoredBackup.newName() : location.name();
         try (Bucket bucket = BackupSource.bucket(location, root.terminal())) {

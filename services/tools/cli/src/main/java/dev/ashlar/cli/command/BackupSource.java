@@ -33,8 +33,9 @@ record BackupSource(String name, Path file, Backup contents, boolean isTemporary
      * @param argument a file, {@code -} for standard input, {@code s3://BUCKET/KEY} or {@code s3://BUCKET/FOLDER/}
      * @param keyspace the keyspace that the caller needs, or empty for all. Backups in an S3 folder that exclude a
      *     needed keyspace are skipped too
-     * @param isUsed true if the caller will restore or export the backup. Both verify the data of a backup in RocksDB
-     *     checkpoint format, so this method skips that check for a local file
+     * @param isUsed true if the caller will restore or export the backup. If the backup is a RocksDB checkpoint in a
+     *     local file, verifying its data is then left to that step. A copy from S3 or standard input is always verified
+     *     in full here
      */
     static BackupSource of(String argument, Optional<String> keyspace, boolean isUsed, Terminal terminal)
             throws IOException {
@@ -49,7 +50,10 @@ record BackupSource(String name, Path file, Backup contents, boolean isTemporary
         return source;
     }
 
-    /** Opens and verifies a backup. From an S3 folder it takes the newest backup, even an empty or partial one. */
+    /**
+     * Opens a backup and verifies that the file is intact. From an S3 folder it always takes the newest backup, even
+     * one that a restore would skip for having no keys or only part of the cluster's data.
+     */
     static BackupSource newest(String argument, Terminal terminal) throws IOException {
         return open(argument, terminal, _ -> Optional.empty());
     }
@@ -68,8 +72,8 @@ record BackupSource(String name, Path file, Backup contents, boolean isTemporary
             return new BackupSource(argument, Path.of(argument), verify(Path.of(argument), terminal), false);
         }
         Path copy = Files.createTempDirectory("ashlar-").resolve("copy.backup");
-        // Delete the temporary copy after Ctrl-C too. deleteOnExit() works in reverse order, so the directory goes
-        // last.
+        // Delete the backup's temporary copy and its directory even after Ctrl-C. The directory is registered first,
+        // since deleteOnExit() deletes in reverse order.
         List.of(copy.getParent(), copy, Download.part(copy))
                 .forEach(path -> path.toFile().deleteOnExit());
         try {

@@ -95,7 +95,7 @@ final class CommandUnderLock {
             try {
                 return stopReason.get(spare.toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException perhapsRenewed) {
-                // A background renewal may have extended the lock during this wait, so check its remaining TTL again.
+                // The lock is now close to expiry, unless it was renewed in the background. Check its TTL again.
             } catch (ExecutionException never) {
                 throw new IllegalStateException(never);
             }

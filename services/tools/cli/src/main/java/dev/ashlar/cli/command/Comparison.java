@@ -45,7 +45,10 @@ final class Comparison {
     /** The values of the import file, by key. Null stands for a key that the import deletes. */
     private final Map<String, Value> wanted = new LinkedHashMap<>();
 
-    /** Adds a put or delete of the import file to the comparison. If a key occurs twice, the last item wins. */
+    /**
+     * Adds one operation (put or delete) from the import file, to be compared with the cluster's keys. If a key occurs
+     * twice, the last operation wins.
+     */
     void add(BulkItem item) {
         wanted.put(
                 item.key(),

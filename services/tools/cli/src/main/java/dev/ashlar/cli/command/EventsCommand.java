@@ -86,7 +86,7 @@ public final class EventsCommand implements Command {
         }
     }
 
-    /** Fetches all events after the last one seen, page by page. */
+    /** Fetches, page by page, the cluster timeline's events that are newer than the last one this command fetched. */
     private List<JsonValue> newEvents(ApiClient coordinators) throws InterruptedException {
         List<JsonValue> events = new ArrayList<>();
         while (true) {

@@ -34,8 +34,9 @@ import dev.ashlar.common.syntax.Syntax;
 public final class ImportCommand implements Command {
     private final Comparison comparison = new Comparison();
     /**
-     * Input keys that {@code --prune} does not rewrite, so that watchers get no event: keys that already have the
-     * imported value and no TTL on either side, or all existing keys with {@code --if-absent}.
+     * Input keys that need no write: those that already have the imported value, with no TTL in the cluster or the
+     * input. An import with {@code --prune} skips them, so that watchers get no event. In a dry run with
+     * {@code --if-absent}, every input key that already exists counts as unchanged.
      */
     private final Set<String> unchanged = new HashSet<>();
     /** Keys under {@code --prefix} that exist in the cluster but not in the input. {@code --prune} deletes them. */
@@ -126,7 +127,8 @@ public final class ImportCommand implements Command {
     }
 
     private void checkPruneOptions() {
-        // The prefix must end with a separator: pruning "app" would also delete the keys under "apple/".
+        // --prune deletes the keys under --prefix that the input lacks, so the prefix must end with a separator: "app"
+        // would also match the keys under "apple/".
         if (prefix.isEmpty() || Character.isLetterOrDigit(prefix.codePointBefore(prefix.length()))) {
             throw new CliException(
                     ExitCode.USAGE,

@@ -13,7 +13,9 @@ import dev.ashlar.cli.bulk.BulkItem;
 import dev.ashlar.cli.output.Counted;
 import dev.ashlar.cli.output.ValuePreview;
 
-/** Sends the items of an import in batches, and tracks the progress. A refused item ends the import. */
+/**
+ * Sends an import's puts and deletes in batches, and tracks the progress. If the store rejects one, the import ends.
+ */
 final class ImportWriter {
     private static final int EXISTING_NAMED_MAX = 20;
 

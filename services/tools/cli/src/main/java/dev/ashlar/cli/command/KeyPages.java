@@ -28,7 +28,10 @@ final class KeyPages {
         return hasOmitted;
     }
 
-    /** Fetches the next page of items. The result is empty at the end of the listing. */
+    /**
+     * Fetches the next page of keys as a JSON array, with their values if the query asks for them. The result is empty
+     * at the end of the listing.
+     */
     JsonValue next() throws InterruptedException {
         JsonValue items = JsonValue.NOTHING;
         while (items.size() == 0 && left > 0) {

@@ -180,7 +180,8 @@ public final class LockCommand implements Command {
 
     private int run(String who) throws InterruptedException {
         Duration time = Duration.ofMillis(ttlMs);
-        // Use a short request timeout, so that an unresponsive store cannot delay the exit while the lock is released.
+        // Use a short request timeout, so that `ashlar lock` exits promptly even if its request to release the lock
+        // gets no response.
         try (AshlarClient client = root.client(Math.min(Math.max(ttlMs / 6, CALL_MS_MIN), root.timeoutMs()))) {
             // This owner already holds the lock. Acquire it again through the Java client to get the HeldLock that
             // renews and releases it. This also restarts the TTL.

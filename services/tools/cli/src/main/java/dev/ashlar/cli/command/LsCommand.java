@@ -113,7 +113,7 @@ public final class LsCommand implements Command {
         return count ? counted(found) : ExitCode.OK.number();
     }
 
-    /** Returns an item's value as a string; empty if it is not valid UTF-8. */
+    /** Returns the value of a listed key as text, or "" if it is not valid UTF-8. */
     private static String text(JsonValue item) {
         String text =
                 ValuePreview.text(Base64.getDecoder().decode(item.path("value").asText()));

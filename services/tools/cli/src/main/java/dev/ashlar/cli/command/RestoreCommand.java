@@ -37,8 +37,8 @@ public final class RestoreCommand implements Command {
     private static final String ONLY = "--only-keyspace";
     private static final List<String> CONNECTION = List.of("--endpoint", "--context", "--token-file", "--cacert");
     /**
-     * Default of {@code --timeout} for a restore. A write that stalls takes 10 s to return an error, so the 15 s
-     * default of other commands would leave too little time to retry it.
+     * Default of {@code --timeout} for a restore: how long each request is retried. A store times out a stalled write
+     * only after 10 s, so the 15 s default of other commands would leave too little time to retry it.
      */
     private static final long TIMEOUT_MS = 60_000;
 
@@ -152,7 +152,10 @@ public final class RestoreCommand implements Command {
         }
     }
 
-    /** Returns the etcd login as {@code NAME:PASSWORD}, from {@code --user} and {@code ETCDCTL_PASSWORD}. */
+    /**
+     * Returns the {@code NAME:PASSWORD} for restoring a prefix into a keyspace that has etcd-style user authentication
+     * enabled. It comes from {@code --user} and {@code ETCDCTL_PASSWORD}.
+     */
     private static Optional<String> user(Session session, Given given) {
         if (!given.has("--user")) {
             return Optional.empty();

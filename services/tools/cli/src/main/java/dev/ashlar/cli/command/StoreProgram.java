@@ -28,7 +28,10 @@ final class StoreProgram {
 
     private StoreProgram() {}
 
-    /** Runs the store's executable with the subcommand {@code recover}, waits for it, and returns its exit code. */
+    /**
+     * Runs the store's {@code recover} subcommand, which builds a backup from replica files or a checkpoint. Waits for
+     * the process, and returns its exit code.
+     */
     static int recover(Terminal terminal, Given given, List<String> arguments, ProcessBuilder.Redirect output)
             throws InterruptedException {
         List<String> command =
@@ -47,7 +50,10 @@ final class StoreProgram {
         }
     }
 
-    /** Where a restore may write temporary files. */
+    /**
+     * The directory for temporary files while a backup is converted or restored: the environment variable
+     * {@code ASHLAR_SORT_DIR}, or else the JVM's temporary directory.
+     */
     static Path scratch(Terminal terminal) {
         return Path.of(terminal.variable("ASHLAR_SORT_DIR", System.getProperty("java.io.tmpdir")));
     }

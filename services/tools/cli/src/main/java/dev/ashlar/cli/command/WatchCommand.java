@@ -20,7 +20,10 @@ import dev.ashlar.client.http.Paths;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
-/** {@code ashlar watch}: prints changes of keys, and resumes when a store restarts. */
+/**
+ * {@code ashlar watch}: prints changes of keys. If the connection breaks, it reconnects to any available store and
+ * resumes after the last event it received.
+ */
 public final class WatchCommand implements Command {
     private Session root;
     private String prefix;
@@ -130,7 +133,10 @@ public final class WatchCommand implements Command {
                 .orElse(ended);
     }
 
-    /** Handles one watch event, and returns whether it was a change of a key. */
+    /**
+     * Prints a put or delete, or runs the user's command for it, and returns true so that it counts toward
+     * {@code --count}. Returns false for other watch events, such as {@code open}.
+     */
     private boolean show(EventStream.Event event) {
         if (event.isChange()) {
             change(event);

@@ -125,7 +125,7 @@ public final class Contexts {
         }
     }
 
-    /** Strips the quotes and any trailing comment from a value. */
+    /** Strips the quotes and any trailing comment from a setting's value in the CLI's configuration file. */
     private static String value(String text) {
         Matcher quoted = QUOTED.matcher(text);
         return quoted.matches() ? quoted.group(2) : COMMENT.matcher(text).replaceFirst("");

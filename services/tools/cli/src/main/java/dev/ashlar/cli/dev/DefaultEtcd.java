@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 /** Decides whether {@code ashlar dev} enables etcd's API when {@code --etcd} is not given. */
 public final class DefaultEtcd {
     /**
-     * Lowest version of the on-disk data format for which {@code ashlar dev} enables etcd's API by default. With an
-     * older format, the API would store each value twice, or refuse every request.
+     * Lowest version of the on-disk data format for which {@code ashlar dev} enables etcd's API by default. Older
+     * formats have no key table that both APIs share, so serving etcd's API would need a second copy of each value.
      */
     private static final int FIRST_FORMAT = 4;
 
@@ -23,9 +23,9 @@ public final class DefaultEtcd {
     private DefaultEtcd() {}
 
     /**
-     * Returns the options of {@code ashlar dev} with etcd's API enabled. The API stays off, with a note to the user, if
-     * one of its ports is in use or the existing data directory has too old a format. It stays off silently if the port
-     * offset would move it below port 1024.
+     * Enables etcd's API in the options of {@code ashlar dev} if possible. Returns the options unchanged, with a note
+     * to the user, if an etcd port is in use or the existing data has too old a format; and without a note if
+     * {@code --port-offset} would put an etcd port below 1024.
      */
     public static DevOptions add(DevOptions options, boolean fresh, PrintStream out) throws IOException {
         if (options.ports().etcd(0) < PortPlan.LOWEST_PORT) {

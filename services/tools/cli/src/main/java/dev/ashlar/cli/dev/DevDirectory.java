@@ -84,7 +84,10 @@ public final class DevDirectory implements Closeable {
                         + "\n");
     }
 
-    /** Deletes the layout file and the processes' data directories. Other files in the directory are kept. */
+    /**
+     * Deletes the processes' data directories and {@code layout.json}, which records the numbers of stores,
+     * coordinators and shards. Other files are kept.
+     */
     public void deleteData() throws IOException {
         Files.deleteIfExists(root.resolve("layout.json"));
         try (Stream<Path> children = Files.list(root)) {

@@ -24,8 +24,8 @@ public record DevLayout(int stores, int coordinators, int shards) {
     public record Verdict(List<String> notes, Optional<String> refusal) {}
 
     /**
-     * Checks whether the existing development cluster can restart with the requested counts. The number of stores may
-     * change, but the numbers of shards and coordinators may not.
+     * Checks whether the existing development cluster can restart with the layout {@code wanted}. Returns a refusal if
+     * the number of shards or coordinators differs, and only a note if the number of stores does.
      */
     public Verdict judge(DevLayout wanted) {
         if (wanted.shards != shards) {

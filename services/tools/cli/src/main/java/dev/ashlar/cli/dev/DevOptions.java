@@ -69,7 +69,10 @@ public record DevOptions(
         return new ClusterPlan(stores, coordinators, shards, data, ports::of);
     }
 
-    /** The directory with one file for each keyspace that the stores must create at startup. */
+    /**
+     * The directory in which {@code ashlar dev} writes an empty file named after each {@code --keyspace}. The stores
+     * read the names at startup and create those keyspaces.
+     */
     Path keyspacesDir() {
         return data.resolve("run/keyspaces").toAbsolutePath();
     }
@@ -79,7 +82,7 @@ public record DevOptions(
         return plan().urls(Service.COORDINATOR);
     }
 
-    /** The addresses of etcd's API; empty when the stores do not serve it. */
+    /** The {@code host:port} on which each store serves the etcd-compatible API; empty if that API is off. */
     public List<String> etcdAddresses() {
         return IntStream.range(0, etcd ? stores : 0)
                 .mapToObj(i -> "127.0.0.1:" + ports.etcd(i))

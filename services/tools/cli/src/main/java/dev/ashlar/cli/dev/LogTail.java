@@ -21,8 +21,8 @@ final class LogTail {
 
     /**
      * Returns the log lines that explain why a server exited, reading only after byte offset {@code from}. These are
-     * its last "does not start" message if there is one, otherwise the last non-blank lines. Empty if the file cannot
-     * be read.
+     * its last fatal startup error, recognized by the words "does not start", or else the last non-blank lines. Empty
+     * if the file cannot be read.
      */
     static List<String> of(Path log, long from, int lines) {
         try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {

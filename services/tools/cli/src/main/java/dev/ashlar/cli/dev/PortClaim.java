@@ -36,7 +36,10 @@ final class PortClaim implements AutoCloseable {
         }
     }
 
-    /** Whether the port could not be reserved, because another process holds its reservation. */
+    /**
+     * Whether a TCP port could not be reserved. The reservation is a UDP socket on the same port number, which another
+     * process, usually a second {@code ashlar dev}, may have bound already.
+     */
     boolean isRefused(int port) {
         return refused.contains(port);
     }

@@ -18,7 +18,10 @@ public record PortPlan(int offset) {
     private static final int LOWEST = 8080;
     private static final int HIGHEST = 9100 + PROCESSES_PER_KIND_MAX - 1;
 
-    /** Lowest offset that keeps the HTTP, management and peer ports at or above 1024. */
+    /**
+     * Lowest {@code --port-offset}, a negative number. Added to the default HTTP, management and peer ports, it still
+     * keeps them at or above 1024.
+     */
     public static final int OFFSET_MIN = LOWEST_PORT - LOWEST;
 
     public static final int OFFSET_MAX = 65535 - HIGHEST;

@@ -64,12 +64,12 @@ final class Probe {
     }
 
     /**
-     * Whether a store lists all the named keyspaces; false if the request fails. The request has no bearer token, so it
-     * gets a 401 if authentication is on. The result is then true: the store has already reported ready, which it does
-     * only once the keyspaces exist.
+     * Whether all the named keyspaces exist, according to a store's {@code GET /v1/keyspaces}. A 401 counts as true:
+     * the probe has no bearer token, but the store has already reported ready, which it does only once the keyspaces
+     * exist. Other failed requests count as false.
      *
-     * @throws CliException if a keyspace cannot be created, because its name is reserved or the on-disk format is too
-     *     old, for example
+     * @throws CliException if a keyspace is missing and the response says why the store cannot create it, such as a
+     *     reserved name or too old an on-disk format
      */
     boolean hasKeyspaces(String storeUrl, List<String> names) throws InterruptedException {
         if (names.isEmpty()) {

@@ -26,11 +26,11 @@ public final class ProcessPlan {
     }
 
     /**
-     * The environment variables for {@code --listen-all}. etcd's API listens on the same addresses as the HTTP API, and
-     * Raft stays on loopback. Without a tokens file, authentication is switched off explicitly, since a server would
-     * otherwise refuse to start on a non-loopback address.
+     * The environment variables for {@code --listen-all}: the HTTP, management and etcd ports listen on 0.0.0.0, and
+     * Raft stays on loopback. If the user has set neither a tokens file nor {@code ASHLAR_AUTH}, authentication is
+     * switched off explicitly, since a server would otherwise refuse to start on a non-loopback address.
      *
-     * @param inherited the user's environment, whose settings for authentication stay in effect
+     * @param inherited the user's environment
      */
     static Map<String, String> onAllAddresses(Map<String, String> inherited) {
         String auth = inherited.containsKey("ASHLAR_AUTH_TOKENS_FILE") ? "on" : "off";

@@ -7,9 +7,9 @@ import java.time.Duration;
  *
  * <ol>
  *   <li>A process that ran for a minute or more is restarted after one second.
- *   <li>Each crash after a shorter run doubles the delay, up to 30 seconds.
- *   <li>Until the cluster has first become ready, three such crashes in a row end the run. The cause is unlikely to go
- *       away, and the user who has just started the cluster should see it.
+ *   <li>Each crash within a minute of starting doubles the delay, up to 30 seconds.
+ *   <li>If a process crashes quickly three times in a row before the cluster has ever been ready, {@code ashlar dev}
+ *       exits. The cause is unlikely to go away, and the user who has just started the cluster should see it.
  * </ol>
  *
  * @param quickDeaths number of consecutive crashes, each after less than a minute
@@ -22,12 +22,12 @@ public record RestartPolicy(int quickDeaths) {
     /** The initial state, for a process that has not crashed. */
     public static final RestartPolicy FRESH = new RestartPolicy(0);
 
-    /** Returns the state after a crash of a process that ran for {@code uptime}. */
+    /** Returns the policy with one more crash counted. An {@code uptime} of a minute or more resets the count to 1. */
     public RestartPolicy died(Duration uptime) {
         return new RestartPolicy(uptime.compareTo(STEADY) >= 0 ? 1 : quickDeaths + 1);
     }
 
-    /** How long to wait before the next start. */
+    /** The delay before restarting the crashed process: 1 s, doubling with each further quick crash, up to 30 s. */
     public Duration pause() {
         int doublings = Math.clamp(quickDeaths - 1L, 0, 10);
         Duration pause = Duration.ofSeconds(1L << doublings);
