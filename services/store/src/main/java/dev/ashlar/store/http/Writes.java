@@ -33,7 +33,7 @@ public class Writes {
     private final CommandProtocol commands;
     private final Membership membership;
 
-    /** State that all attempts of one write share. */
+    /** The request, lease and start time of a write, which this store keeps when it retries a conditional write. */
     private record Write(PendingRequest exchange, Optional<LeasedPut> leased, long beganNanos) {}
 
     @Inject

@@ -210,7 +210,7 @@ public final class Session {
         return given.has("--timeout") ? timeoutMs : defaultMs;
     }
 
-    /** How long one call is retried, in milliseconds. */
+    /** The value of {@code --timeout} in milliseconds: the time allowed for one API call, including its retries. */
     public long timeoutMs() {
         return timeoutMs;
     }
@@ -246,9 +246,9 @@ public final class Session {
         if (isOfCoordinator(cluster)) {
             return asked;
         }
-        // The coordinators' advertised addresses often work only inside the cluster, so prefer ASHLAR_COORDINATOR if it
-        // belongs to the same cluster as the endpoint. Do not try DEFAULT_COORDINATOR here: an unrelated process could
-        // be listening there, and would receive the user's bearer token.
+        // The coordinator addresses that the store reported often work only inside the cluster, so connect to
+        // ASHLAR_COORDINATOR instead if it belongs to the store's cluster. Do not fall back to the default address on
+        // localhost: an unrelated process could be listening there, and would receive the user's bearer token.
         if (!variable.isEmpty() && context().endpoint().isEmpty()) {
             ApiClient near = coordinatorsAt(variable);
             if (isOf(cluster, near)) {
@@ -294,7 +294,10 @@ public final class Session {
         return ClusterJson.view(JsonValue.of(servers.ask(Call.get("/v1/cluster"))));
     }
 
-    /** Whether the servers report the same cluster ID as {@code cluster}. False if the request to them fails. */
+    /**
+     * Asks the coordinators at {@code servers} for their cluster ID, and returns whether they belong to the cluster
+     * that the user selected. False if the request fails.
+     */
     private static boolean isOf(ClusterView cluster, ApiClient servers) throws InterruptedException {
         try {
             return cluster(servers).clusterId().equals(cluster.clusterId());

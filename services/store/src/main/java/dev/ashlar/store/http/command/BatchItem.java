@@ -34,7 +34,8 @@ final class BatchItem {
     /**
      * Parses one item of a batch into a put or delete command.
      *
-     * @param absent the precondition to use for a put that requires its key not to exist
+     * @param absent the precondition for a put with {@code "absent": true}: normally {@code ABSENT}, or
+     *     {@code RESTORED} in a restore, which may create keys even while clients' access is blocked
      */
     static CommandCall parse(JsonFields item, Optional<FencingToken> fence, Precondition absent) {
         String key = item.text("key");
@@ -77,7 +78,7 @@ final class BatchItem {
         };
     }
 
-    /** The HTTP status that the write would have as a single request. */
+    /** Returns the HTTP status for one put or delete of a batch: the status that it would get if sent alone. */
     static int status(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Failed(ApiException problem) -> problem.code().status();
@@ -91,7 +92,7 @@ final class BatchItem {
         };
     }
 
-    /** The body of the response to a JSON batch. */
+    /** Formats the whole response body of a non-streamed batch: each write's result, and the number of failures. */
     static String document(List<Result> results) {
         return JsonText.object(json -> {
             json.writeArrayFieldStart("items");

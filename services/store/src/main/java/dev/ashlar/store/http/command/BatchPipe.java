@@ -17,13 +17,13 @@ import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.kv.command.KvCommand;
 
 /**
- * Pipeline that submits any number of writes, and emits their results in the order of the writes.
+ * Pipeline that submits a batch's writes to their shards, and emits the results in the order of the writes.
  *
  * <ol>
- *   <li>Each shard has at most one group of writes in flight. So the writes of one key are applied in order, and shards
- *       do not wait for each other.
- *   <li>A result waits for all earlier results. For backpressure, the caller offers nothing while the pipe is
- *       {@link #full()}, and checks again when {@code emitted} is called.
+ *   <li>Writes are submitted in groups, and each shard has at most one group in flight. So the writes of one key are
+ *       applied in order, and shards do not wait for each other.
+ *   <li>A result waits for all earlier results. For backpressure, the caller must stop adding writes while the pipe is
+ *       {@link #full()}, and check again in the {@code emitted} callback that it gave the constructor.
  * </ol>
  *
  * <p>Confined to one event loop.
@@ -37,14 +37,18 @@ final class BatchPipe {
     /** Submits writes to one shard, in their order. See {@link Commands#submit}. */
     @FunctionalInterface
     interface Submit {
-        /** Calls {@code done} once with the outcome of each write, or throws and submits nothing. */
+        /**
+         * Submits the writes to the shard's leader, and calls {@code done} once with the list of their outcomes. If
+         * this method throws, nothing was submitted.
+         */
         void to(int shard, List<CommandCall> calls, Consumer<List<Outcome>> done);
     }
 
     /**
-     * Identifies a write in the response.
+     * Tells the client which write of its batch a result belongs to.
      *
-     * @param line line number, from 1; 0 in a JSON batch, whose results are identified by their position
+     * @param line the write's line in an NDJSON request body, from 1; 0 if the body is a single JSON document, whose
+     *     results are identified by their position
      * @param key empty if the key could not be parsed
      */
     record Origin(long line, String key) {}
@@ -81,8 +85,11 @@ final class BatchPipe {
     private boolean stopped;
 
     /**
-     * @param emit receives each result, in order
-     * @param emitted called after one or more results were emitted
+     * Creates a pipeline for the writes of one batch.
+     *
+     * @param emit receives the result of each write, in the order in which the writes were added
+     * @param emitted called after each series of {@code emit} calls, so that the caller can flush the response and add
+     *     more writes
      */
     BatchPipe(Submit submit, BiConsumer<Origin, Outcome> emit, Runnable emitted) {
         this.submit = submit;
@@ -94,7 +101,7 @@ final class BatchPipe {
         return order.size() >= WINDOW_ITEMS || bytes >= WINDOW_BYTES;
     }
 
-    /** Bytes of the writes whose results have not been emitted yet. */
+    /** Estimated memory in bytes of the batch's writes whose results are still pending. Used for backpressure. */
     long bytes() {
         return bytes;
     }
@@ -154,7 +161,8 @@ final class BatchPipe {
         try {
             submit.to(lane.shard, calls, outcomes -> onOutcomes(lane, group, outcomes));
         } catch (ApiException refused) {
-            // Fail only the writes in this refused submission. The rest of the batch is still submitted.
+            // This group of writes could not be submitted to its shard. Fail only these writes, and continue with the
+            // rest of the batch.
             onOutcomes(lane, group, Collections.nCopies(group.size(), new Outcome.Failed(refused)));
         }
     }

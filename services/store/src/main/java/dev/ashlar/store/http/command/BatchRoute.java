@@ -146,12 +146,12 @@ public class BatchRoute {
     }
 
     /**
-     * Authorizes and validates one write of a batch, and queues it for submission. A refusal fails only that write and
-     * not the batch, since the Java client combines the puts of unrelated callers in one batch.
+     * Authorizes and validates one write of a batch, and queues it for its key's shard. A refusal fails only that write
+     * and not the batch, since the Java client combines the puts of unrelated callers in one batch.
      *
      * @param isFirst true for the batch's first write, which skips the rate limit because the HTTP request itself was
      *     already counted as one write
-     * @param isLimited whether the {@link ValueLimit} applies
+     * @param isLimited whether the {@link ValueLimit} applies; false if the batch restores a backup
      */
     private void offer(
             HttpServerRequest request,
@@ -265,8 +265,8 @@ public class BatchRoute {
                 return;
             }
             if (!begun && JsonFields.isWide(line)) {
-                // Refuse the whole request: UTF-16 and UTF-32 cannot be split into lines at a line feed byte. No item
-                // has been submitted yet.
+                // The body looks like UTF-16 or UTF-32, which cannot be split into lines at a line feed byte. Nothing
+                // has been written yet, so the request can still be refused as a whole.
                 over();
                 response.setChunked(false);
                 calls.fail(
@@ -315,8 +315,9 @@ public class BatchRoute {
             if (over || ended) {
                 return;
             }
-            // The batch's pending writes are already in memory, so count them against the memory budget even if they
-            // exceed it. If the budget cannot fit another NDJSON line, pause the request body while writes are pending.
+            // Charge the pending writes to the memory budget unconditionally, since they are already in memory. Pause
+            // reading if the budget cannot fit another NDJSON line, unless no write is pending: only a finishing write
+            // would resume the reading.
             memory.resize(2 * pipe.bytes());
             boolean hasRoom = pipe.isEmpty() || account.hasRoom(Resource.REQUEST_BYTES, LINE_BYTES_MAX);
             if (response.writeQueueFull()) {

@@ -53,7 +53,10 @@ final class Lines {
         return number;
     }
 
-    /** Returns and discards the buffered start of a line that is too long. */
+    /**
+     * Takes the start of an NDJSON line that exceeded {@code lineBytesMax} out of the buffer, so that the caller can
+     * name the line's key in its error response.
+     */
     byte[] cutOff() {
         byte[] beginning = Arrays.copyOf(rest, size);
         size = 0;

@@ -160,7 +160,8 @@ public class LockRoute {
 
         /**
          * The timeout error of an earlier attempt to acquire the lock, which may in fact have succeeded. It is reported
-         * instead of later errors, unless a later attempt finds that another owner holds the lock.
+         * instead of later failures, which would wrongly imply that the client does not hold the lock. Cleared when
+         * another owner is found to hold the lock, since that ends the doubt.
          */
         private Optional<ApiException> unknown = Optional.empty();
 
@@ -187,7 +188,7 @@ public class LockRoute {
                 again = true;
                 return;
             }
-            // The client's bearer token may have been revoked while the request waited for the lock.
+            // Authorize again: the bearer token may have been revoked while the request waited for the lock.
             Optional<ApiException> refused = access.refusalNow(request, request.path());
             if (refused.isPresent()) {
                 finish(() -> calls.fail(request, refused.get()));
@@ -221,7 +222,8 @@ public class LockRoute {
                     if (problem.code() == ErrorCode.TIMEOUT) {
                         unknown = Optional.of(problem);
                     }
-                    // Retrying is safe even if this attempt acquired the lock: acquiring is idempotent for one owner.
+                    // An attempt that timed out may have acquired the lock. Retrying is still safe, since acquiring is
+                    // idempotent for one owner.
                     if (leftMs() <= 0) {
                         finish(() -> calls.fail(request, shard, unknown.orElse(problem)));
                     } else {

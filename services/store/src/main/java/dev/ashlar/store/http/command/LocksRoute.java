@@ -44,7 +44,8 @@ public class LocksRoute {
             if (request.path().equals(PATH.template())) {
                 calls.guarded(request, () -> handle(request));
             } else {
-                // "/v1/locks/" is a lock with an empty name, which LockRoute refuses.
+                // With a trailing slash, "/v1/locks/" names a single lock and is not a listing. Pass the request on to
+                // the route for single locks, which refuses the empty name.
                 routing.next();
             }
         });

@@ -6,7 +6,7 @@ import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.forward.Result;
 import dev.ashlar.store.kv.command.KvResult;
 
-/** The outcome of a submitted command. */
+/** The outcome of submitting a command, such as a put, to a shard's leader: the shard's result, or an error. */
 public sealed interface Outcome {
     /** The shard executed the command. It may still have changed nothing, for example if a precondition failed. */
     record Applied(KvResult result) implements Outcome {}
@@ -21,7 +21,10 @@ public sealed interface Outcome {
         };
     }
 
-    /** The result of a command that was applied. Throws the command's error otherwise. */
+    /**
+     * Returns a command's result, even if that result is a failed precondition. Throws {@link ApiException} if
+     * submitting the command failed or the shard rejected it.
+     */
     static KvResult result(Outcome outcome) {
         return switch (outcome) {
             case Applied(KvResult.Rejected(ErrorCode code, String detail)) -> throw new ApiException(code, detail);

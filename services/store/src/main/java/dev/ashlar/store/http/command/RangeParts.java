@@ -12,17 +12,17 @@ import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 
 /**
- * Deletes a range in parts, one command each, and combines the outcomes of all shards into one response.
+ * Deletes a key range in parts, one Raft command each, and combines the outcomes of all shards into one response.
  *
  * <ol>
  *   <li>A shard gets its parts in sequence, and each part begins where the previous one ended.
- *   <li>If the request has an idempotency key, each part gets a key derived from it and from the part's start. So a
- *       repeated request gets the original result of each finished part, and deletes the rest. In the shards that the
- *       first attempt reached, keys written since then are spared (S4).
+ *   <li>If the request has an idempotency key, each part gets its own, derived from the request's and from the part's
+ *       start. So a repeated request gets the original result of each finished part, and deletes the rest. It does not
+ *       delete data that was written to a shard after the first attempt reached that shard.
  *   <li>If a shard fails, the others continue. The shard's error is the response only if no shard changed anything,
  *       because clients take such an error to mean that nothing was deleted. Otherwise the error is {@code timeout},
- *       and the request may be repeated. If the idempotency key was already used for another request, the error stays
- *       {@code invalid_argument}, since no retry can fix that.
+ *       and the request may be repeated. The exception is an idempotency key that another request already used: it
+ *       always gives {@code invalid_argument}, since no retry can fix that.
  * </ol>
  *
  * <p>Confined to one event loop.
@@ -63,7 +63,7 @@ final class RangeParts {
         this.listener = listener;
     }
 
-    /** Starts the deletion in all shards concurrently. Must be called only once. */
+    /** Starts deleting the keys with the prefix, in all shards concurrently. Must be called only once. */
     void delete(String prefix, int shards, Optional<String> idempotencyKey) {
         CommandCall first = new CommandCall(new KvCommand.DeleteRange(prefix, "", 0), idempotencyKey, Optional.empty());
         running = shards;
@@ -104,9 +104,10 @@ final class RangeParts {
     }
 
     /**
-     * Derives the idempotency key for the next command of a range deletion, hashed to fit the length limit. The hash
-     * includes {@code boundary}, the revision above which keys are not deleted, so that a later deletion of the same
-     * range gets different idempotency keys.
+     * Derives the idempotency key for the next command of a range deletion that takes several commands. It hashes the
+     * previous idempotency key with {@code lastKey}, so the length stays fixed. The hash also includes
+     * {@code boundary}, the revision above which keys are not deleted, so that a later deletion of the same range gets
+     * different idempotency keys.
      */
     private static String keyOfNext(String key, long boundary, String lastKey) {
         String text = key + '\n' + boundary + '\n' + lastKey;
@@ -153,7 +154,8 @@ final class RangeParts {
                 again ? ErrorCode.TIMEOUT : cause.code(),
                 "the range may be deleted in part: " + deleted + " of its keys are gone for certain. "
                         + (again ? "The same request again deletes the rest. " : "") + "Shard " + problemShard
-                        // Drop "Nothing was changed": other shards or earlier commands may have deleted keys.
+                        // Remove "Nothing was changed" from the failed shard's error message, since part of the range
+                        // may already be deleted.
                         + " said: " + cause.getMessage().replace(". Nothing was changed", ""),
                 cause.retryAfterMs());
     }

@@ -83,8 +83,8 @@ public class RestoreStepsRoute {
                 json.writeNumberField("revision", revision);
             }));
         };
-        // Submit to shard 0 before the other shards. Shard 0 holds the keyspaces and may refuse the command; this order
-        // ensures that such a refusal leaves all shards unchanged.
+        // Block or unblock clients on shard 0 first, so that its refusal leaves all shards unchanged. Shard 0 stores
+        // the keyspaces' data, and refuses, for example, during a migration from etcd into the default keyspace.
         submit(request, 1, closing, shards == 1 ? respond : _ -> submit(request, shards, closing, respond));
     }
 
@@ -93,8 +93,8 @@ public class RestoreStepsRoute {
     }
 
     /**
-     * Submits a command to the shards with IDs below {@code shards}. Once all have applied it, calls {@code applied}
-     * with the revision of shard 0.
+     * Submits a restore step, such as raising the revisions, to shards 0 to {@code shards - 1}. Once all have applied
+     * it, calls {@code applied} with the revision of shard 0, for use in the HTTP response.
      */
     private void submit(HttpServerRequest request, int shards, KvCommand command, LongConsumer applied) {
         commands.submitToAll(

@@ -48,7 +48,7 @@ final class PageText {
         return page;
     }
 
-    /** The builder to which the caller appends the page's text. Every call returns the same instance. */
+    /** The builder to which the caller appends the JSON of the listed keys. Every call returns the same instance. */
     StringBuilder text() {
         return text;
     }
@@ -73,7 +73,7 @@ final class PageText {
         }
     }
 
-    /** Completes the page. Nothing may be appended afterwards. */
+    /** Flushes the buffered text, so that the response body is ready to send. Nothing may be appended afterwards. */
     PageText end() {
         endOfText();
         return this;

@@ -53,7 +53,8 @@ final class ScanJson {
         json.writeStartObject();
         json.writeStringField("key", item.key());
         if (!keysOnly) {
-            // Bypass Jackson for the value, so that PageText can defer base64-encoding a large value until it is sent.
+            // Write the key's value without Jackson, so that a large value is base64-encoded chunk by chunk while the
+            // response is sent, and is never in memory twice.
             json.writeFieldName("value");
             json.writeRawValue("\"");
             json.flush();

@@ -151,7 +151,10 @@ public class ScanRoute {
                 PAGE_COPIES * Math.min(pageBytesMax, scan.limit() * itemBytes));
     }
 
-    /** Replaces the client's {@code limit} with a fixed page size, since an NDJSON response streams the whole range. */
+    /**
+     * Sets the fixed number of keys that an NDJSON listing reads from the shards at a time. The client's {@code limit}
+     * is ignored: such a listing always streams the whole range.
+     */
     private static ScanRequest inPages(ScanRequest scan) {
         return new ScanRequest(
                 scan.prefix(),
@@ -169,7 +172,8 @@ public class ScanRoute {
      */
     private static boolean prefersLines(RoutingContext routing) {
         List<MIMEHeader> accepted = routing.parsedHeaders().accept();
-        // Vert.x reorders the media types (those with parameters first), so take their order from the raw header.
+        // The order of the media types in Accept breaks ties between equal weights. Take it from the raw header, since
+        // Vert.x moves types with parameters to the front.
         List<String> order = accepted.size() < 2
                 ? List.of()
                 : Stream.of(routing.request().getHeader(HttpHeaders.ACCEPT).split(","))
@@ -345,8 +349,9 @@ public class ScanRoute {
             reservePage(request, scan, Limits.SCAN_PAGE_BYTES_MAX)
                     .onSuccess(memory -> read(scan, leaderWaitMs, text, then, memory))
                     .onFailure(late -> {
-                        // No memory could be reserved in time for the next page of keys. If the response has already
-                        // begun, wait again: aborting the stream would look like a server fault to the client.
+                        // No memory could be reserved in time for the next page of keys. Send an error if the response
+                        // has not begun. Otherwise keep waiting for memory, since aborting the stream would look like a
+                        // server fault to the client.
                         if (response.headWritten()) {
                             merged(scan, leaderWaitMs, text, then);
                         } else if (!over) {

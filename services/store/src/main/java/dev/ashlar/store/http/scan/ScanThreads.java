@@ -36,8 +36,8 @@ public class ScanThreads {
             Thread.ofPlatform().daemon().name("scan-", 0).factory());
 
     /**
-     * Reads a linearizable page from a local replica: at most {@code bytesMax} bytes, or a single larger item. Fails
-     * with {@link ApiException}. May be called from any thread.
+     * Reads one page of a key listing from a local replica, linearizably. The page exceeds {@code bytesMax} bytes only
+     * if it holds a single key-value pair. Fails with {@link ApiException}. May be called from any thread.
      */
     public CompletableFuture<ScanPage> page(Replica replica, KeyspaceRef keyspace, ScanRequest request, int bytesMax) {
         CompletableFuture<Boolean> ready = new CompletableFuture<>();

@@ -89,8 +89,8 @@ public class ShardPages {
 
     /**
      * Reads a page of keys from one shard, and retries for up to {@code waitMsMax} while the shard has no leader. The
-     * keys' expiry times are converted from the shard's clock to this process's wall clock ({@link #byWallClock}).
-     * Fails with {@link ApiException}.
+     * keys' expiry times are converted to wall-clock time ({@link #byWallClock}) from the shard's TTL clock, which
+     * pauses between leaders. Fails with {@link ApiException}.
      */
     CompletableFuture<ScanPage> page(int shard, KeyspaceRef keyspace, ScanRequest request, long waitMsMax) {
         CompletableFuture<ScanPage> page = new CompletableFuture<>();
@@ -167,8 +167,8 @@ public class ShardPages {
     }
 
     /**
-     * Returns the current time in milliseconds on the shard's own clock, against which its keys expire. Empty unless
-     * this store leads the shard.
+     * Returns the time in milliseconds on the clock against which the shard's keys expire. That clock starts at the
+     * Unix time when the shard is new, but pauses while it has no leader. Empty unless this store leads the shard.
      */
     OptionalLong shardTimeMs(int shard) {
         Replica replica = replicas.of(shard);
@@ -176,9 +176,11 @@ public class ShardPages {
     }
 
     /**
-     * Converts the expiry times of a page's keys from the shard's own clock to this store's wall clock, since a listing
-     * merges shards with different clocks. Drops the expiry times if the shard's clock is unknown, because its leader
-     * runs an earlier release that does not send it.
+     * Converts the expiry times of listed keys from their shard's TTL clock to this store's wall clock, so that shards
+     * can be merged. TTL clocks differ because each pauses while its shard has no leader.
+     *
+     * @param shardTimeMs the TTL clock's current time. Empty if the leader's release is too old to report the time; the
+     *     expiry times are then dropped
      */
     static ScanPage byWallClock(ScanPage page, OptionalLong shardTimeMs) {
         if (!hasTtl(page)) {

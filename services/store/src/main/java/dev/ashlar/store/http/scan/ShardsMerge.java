@@ -12,15 +12,15 @@ import dev.ashlar.store.kv.scan.ScanRequest;
  * Builds one page of a key listing by merging the scan results of all shards.
  *
  * <ol>
- *   <li>A few shards are read concurrently. Each returns at most its share of the page's bytes, or one larger item.
- *   <li>Each shard's page is merged as it arrives, and items that do not fit the merged page are left for the next page
- *       to read again.
+ *   <li>A few shards are read at a time, and the page's size limit is divided equally among those few. A shard's result
+ *       exceeds its share only if it holds a single key-value pair.
+ *   <li>Each shard's result is merged as it arrives. Keys that do not fit the page are read again for the next page.
  * </ol>
  *
  * <p>So the memory that a listing uses does not grow with the number of shards. Confined to one event loop.
  */
 final class ShardsMerge {
-    /** Reads a page of one shard. See {@link ShardPages#page}. */
+    /** Reads one shard's keys for a page of a key listing. See {@link ShardPages#page}. */
     @FunctionalInterface
     interface Pages {
         CompletableFuture<ScanPage> page(int shard, ScanRequest request);

@@ -55,8 +55,8 @@ public class HistoryRoute {
     private void handle(HttpServerRequest request, String shard) {
         QueryString query = QueryString.parse(request.query(), Set.of("after", "bytes"));
         String after = query.text("after");
-        // Accept "after" up to Long.MAX_VALUE. No change follows that revision, so another store passes it to learn the
-        // shard's current revision without receiving any changes.
+        // The parameter "after" is the revision after which changes are returned. Another store sends Long.MAX_VALUE to
+        // get only the shard's current revision and no changes, so accept values up to that.
         boolean isRevision = after.matches("\\d{1,19}") && Long.parseUnsignedLong(after) >= 0;
         if (!shard.matches("\\d{1,4}") || !isRevision) {
             throw new ApiException(ErrorCode.INVALID_ARGUMENT, "no such shard or revision");
@@ -67,8 +67,8 @@ public class HistoryRoute {
             throw new ApiException(ErrorCode.NO_LEADER, "there is no replica of shard " + shard + " here", 1_000);
         }
         long revision = Long.parseLong(after);
-        // Reserve more memory than the requested size: a single history record may exceed that size, and the records
-        // are in memory twice, as objects and as the encoded response.
+        // Reserve more memory than the request's "bytes" limit for the response: a single record of key changes may
+        // exceed the limit, and the records are in memory twice, as objects and as the encoded response.
         MemoryWait.reserve(ConnectionMemory.of(request).account(), Resource.RESPONSE_BYTES, 2L * (bytes + BYTES_MAX))
                 .onSuccess(memory -> send(request, replica, revision, bytes, memory))
                 .onFailure(late -> ProblemAnswer.send(request, MemoryWait.refusal()));

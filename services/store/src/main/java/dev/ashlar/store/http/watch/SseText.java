@@ -49,7 +49,7 @@ enum SseText implements Filter.Encoding {
         if (values) {
             json.writeBinaryField("value", item.value());
         }
-        // Events from a watch on an etcd keyspace carry no content type, so omit the field for them.
+        // Omit an empty content type. Watches on a named keyspace are fed by etcd API events, which have none.
         if (!item.contentType().isEmpty()) {
             json.writeStringField("content_type", item.contentType());
         }

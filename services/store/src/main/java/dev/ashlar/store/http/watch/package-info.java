@@ -1,5 +1,5 @@
 /**
- * Watches over HTTP: the events of {@link dev.ashlar.store.watch.Feed} as server-sent events, and the route that gives
- * a shard's history to a store without a replica.
+ * Watches over HTTP: the events of {@link dev.ashlar.store.watch.Feed} as server-sent events, and the route from which
+ * a store fetches a shard's key changes, to serve watches on a shard that it does not replicate.
  */
 package dev.ashlar.store.http.watch;

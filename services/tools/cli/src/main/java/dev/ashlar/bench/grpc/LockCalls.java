@@ -21,7 +21,7 @@ import dev.ashlar.common.protobuf.ProtoWriter;
  * </ol>
  */
 final class LockCalls implements Calls {
-    /** TTL of a lock's lease, in seconds: the default of an etcd session. */
+    /** TTL of a lock's lease, in seconds: the default of {@code concurrency.NewSession} in etcd's Go client. */
     static final int TTL_SECONDS = 60;
 
     private static final int GRANT = 0;

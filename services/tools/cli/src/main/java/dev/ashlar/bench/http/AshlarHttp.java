@@ -12,7 +12,8 @@ import dev.ashlar.bench.load.Target;
 import dev.ashlar.client.route.LeaderMap;
 
 /**
- * Benchmark target for Ashlar's HTTP API. Requests go to the leader of the key's shard, or to the stores round-robin.
+ * Benchmark target for Ashlar's HTTP API. Requests go to the leader of the key's shard if the constructor's
+ * {@code toLeader} is true, and otherwise to the stores round-robin.
  */
 public final class AshlarHttp implements Target {
     private final String name;

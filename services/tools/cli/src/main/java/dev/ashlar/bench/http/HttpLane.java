@@ -12,8 +12,9 @@ import dev.ashlar.bench.load.Outcome;
 import dev.ashlar.bench.load.Target;
 
 /**
- * The HTTP connections of one event loop, in a LIFO pool per server so that the most recently used connection is reused
- * first. Connections are opened on demand, at most one to each server per simulated client.
+ * The HTTP connections that the simulated clients of one event loop share, in a pool per server. A connection is opened
+ * only if none is idle, so a pool never has more connections than there are clients. Pools are LIFO, which keeps the
+ * traffic on as few connections as possible.
  */
 final class HttpLane implements Target.Lane {
     private final Loop loop;

@@ -14,7 +14,10 @@ final class ItemStatuses implements ResponseParser.Body {
     private int count;
     private int matched;
 
-    /** Creates a parser that keeps the first {@code itemsMax} statuses. */
+    /**
+     * Creates a parser that keeps the HTTP statuses of the first {@code itemsMax} writes in a batch response. Further
+     * statuses are only counted.
+     */
     ItemStatuses(int itemsMax) {
         statuses = new int[itemsMax];
     }
@@ -44,7 +47,7 @@ final class ItemStatuses implements ResponseParser.Body {
         }
     }
 
-    /** Number of item statuses parsed so far. */
+    /** Number of HTTP statuses parsed so far from the batch response, which has one for each write. */
     int count() {
         return count;
     }

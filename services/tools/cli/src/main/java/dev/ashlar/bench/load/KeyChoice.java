@@ -29,7 +29,7 @@ public sealed interface KeyChoice {
         private final double alpha = 1 / (1 - THETA);
         private final double eta;
 
-        /** Precomputes the distribution's constants, in time linear in {@code keys}. */
+        /** Precomputes the constants of the Zipfian distribution, in time linear in the number of keys. */
         public Zipf(int keys) {
             this.keys = keys;
             double sum = 0;

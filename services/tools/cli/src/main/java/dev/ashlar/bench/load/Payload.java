@@ -88,7 +88,7 @@ public final class Payload {
         return keys[i];
     }
 
-    /** Number of distinct values. */
+    /** Number of pregenerated random values, from which each benchmark write picks one. */
     public int valueCount() {
         return values.length;
     }

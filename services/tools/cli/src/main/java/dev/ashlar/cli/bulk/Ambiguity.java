@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 /**
  * Syntax in an imported file that different parsers interpret differently, and that therefore causes a warning.
  *
- * @param note the warning to report through {@link Items#noteKey}
+ * @param note the text of the warning, shown with the numbers of the lines that use the syntax
  */
 record Ambiguity(Pattern syntax, String note) {
     Ambiguity(String syntax, String note) {

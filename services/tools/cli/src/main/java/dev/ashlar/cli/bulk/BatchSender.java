@@ -16,11 +16,11 @@ import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
 
 /**
- * Writes items with {@code POST /v1/batch}. Each item carries an idempotency key, so it is applied only once even if it
- * is retried after a leader election or a broken connection. Thread-safe.
+ * Sends puts and deletes with {@code POST /v1/batch}. Each carries an idempotency key, so it is applied only once even
+ * if it is retried after a leader election or a broken connection. Thread-safe.
  */
 public final class BatchSender {
-    /** Maximum number of items in one request. */
+    /** Maximum number of puts and deletes in one batch request. */
     public static final int ITEMS_MAX = 256;
 
     /** Maximum size of the keys and values in one request. A single larger item is sent alone. */
@@ -29,7 +29,7 @@ public final class BatchSender {
     private static final long PAUSE_MS = 250;
     private static final Pattern ITEM = Pattern.compile("\\bitems\\[(\\d{1,6})]");
 
-    /** An item that was not written, with the API's error code and message. */
+    /** A put or delete of a batch that failed, with the API's error code and message. */
     public record Refused(BulkItem item, String code, String detail) {}
 
     /** Random prefix of the idempotency keys, unique to this sender. */
@@ -38,15 +38,15 @@ public final class BatchSender {
     private final ApiClient stores;
     private final long timeoutMs;
 
-    /** Creates a sender that retries temporarily refused items for up to {@code timeoutMs}. */
+    /** Creates a sender that retries writes after temporary errors, for up to {@code timeoutMs} per batch. */
     public BatchSender(ApiClient stores, long timeoutMs) {
         this.stores = stores;
         this.timeoutMs = timeoutMs;
     }
 
     /**
-     * Writes one batch, and returns the items that were refused. The keys must be distinct, since retries can reorder
-     * the items.
+     * Sends one batch of puts and deletes, and returns those that the store refused, for example as invalid or
+     * forbidden. The keys must be distinct, since retries can reorder the writes.
      */
     public List<Refused> send(List<BulkItem> items) throws InterruptedException {
         List<Refused> refused = new ArrayList<>();
