@@ -86,10 +86,11 @@ public final class Access implements AutoCloseable {
     /**
      * Selects the authentication mode and loads the token files. Errors are deferred to {@link #check}.
      *
-     * @param setting {@code on}, {@code off} or {@code auto}
+     * @param setting {@code on}, {@code off} or {@code auto}, which means on if there is a tokens file, else off
      * @param tokensFile the file with the tokens of clients
      * @param peerTokenFile the file with the token that the cluster's processes send to each other
-     * @param httpHost the address that the API is bound to
+     * @param httpHost the address that the API is bound to; {@code auto} without a tokens file is an error unless this
+     *     is a loopback address
      */
     public static Access of(
             String setting, Optional<String> tokensFile, Optional<String> peerTokenFile, String httpHost) {
@@ -165,7 +166,10 @@ public final class Access implements AutoCloseable {
         return authenticator;
     }
 
-    /** Returns the token whose name matches the name in a client certificate; see {@link TokenTable#named}. */
+    /**
+     * Returns the token that the tokens file lists under the common name (CN) of a client certificate, or
+     * {@link Token#NOBODY} if there is none; see {@link TokenTable#named}.
+     */
     public Token tokenNamed(String name) {
         return tokens().named(name);
     }
@@ -198,8 +202,8 @@ public final class Access implements AutoCloseable {
     }
 
     /**
-     * Adds the peer token to a request, and enables TLS if this process has certificates. Call it after all other
-     * options are set.
+     * Adds the peer token to a request, and enables TLS if this process has certificates. Call it last: a later
+     * {@code setHeaders} or {@code setSsl} on the request would undo these changes.
      */
     public RequestOptions sign(RequestOptions request) {
         MultiMap headers = request.getHeaders() == null ? MultiMap.caseInsensitiveMultiMap() : request.getHeaders();

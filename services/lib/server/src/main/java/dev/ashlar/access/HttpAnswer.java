@@ -42,7 +42,10 @@ public record HttpAnswer(int status, MultiMap headers, Buffer body) {
         return request.compose(open -> of(open, body, bodyTimeoutMs));
     }
 
-    /** Sends an open request and reads the whole response. Must be called on the request's event loop. */
+    /**
+     * Sends a request that has a connection but is not yet sent, and reads the whole response. Must be called on the
+     * request's event loop.
+     */
     public static Future<HttpAnswer> of(HttpClientRequest open, Buffer body) {
         return of(open, body, BODY_TIMEOUT_MS);
     }

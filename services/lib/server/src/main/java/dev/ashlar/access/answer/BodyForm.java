@@ -16,8 +16,8 @@ import dev.ashlar.common.error.ErrorCode;
 /** Checks that a request body is complete (no partial {@code Content-Range}) and has no content coding. */
 public final class BodyForm {
     /**
-     * The content codings of IANA's registry, and common ones outside it. Any other {@code Content-Encoding} is ignored:
-     * hand-written clients put a charset there.
+     * The content codings for which a request is refused with 415: those in IANA's registry, and other common ones. Any
+     * other {@code Content-Encoding} is ignored: hand-written clients put a charset there.
      */
     private static final Set<String> CODINGS = Set.of(
             ("aes128gcm aws-chunked br bzip2 compress dcb dcz deflate exi gzip lz4 lzma pack200-gzip snappy x-bzip2"
@@ -51,7 +51,7 @@ public final class BodyForm {
         return Optional.empty();
     }
 
-    /** Returns the first known content coding in the {@code Content-Encoding} headers. */
+    /** Returns the first {@code Content-Encoding} value that is in {@link #CODINGS}, such as gzip; empty if none is. */
     static Optional<String> coding(MultiMap headers) {
         if (!headers.contains(HttpHeaders.CONTENT_ENCODING)) {
             return Optional.empty();
@@ -75,7 +75,10 @@ public final class BodyForm {
         return !headers.getAll(HttpHeaders.CONTENT_RANGE).stream().allMatch(range -> isWhole(range.strip(), length));
     }
 
-    /** Whether a byte range covers the whole value. {@code length} is the Content-Length, or null if chunked. */
+    /**
+     * Whether a request's {@code Content-Range} declares a complete upload, as {@code bytes 0-99/100} does. The total
+     * must also equal {@code length}, the Content-Length, unless that is null because the body is chunked.
+     */
     private static boolean isWhole(String range, String length) {
         Matcher bytes = FROM_THE_START.matcher(range);
         if (!bytes.matches()) {

@@ -38,7 +38,7 @@ public final class ProblemAnswer {
         return TYPE + code.code();
     }
 
-    /** Builds the JSON body of an error response. REST endpoints use it too. */
+    /** Builds the JSON body of an error response, for both Vert.x routes and Jakarta REST resources. */
     public static String body(ErrorCode code, String detail) {
         StringWriter out = new StringWriter(256);
         try (JsonGenerator json = JSON.createGenerator(out)) {
@@ -110,8 +110,8 @@ public final class ProblemAnswer {
     }
 
     /**
-     * Whether the request comes from a browser's {@code EventSource}. No other client sends this combination of
-     * {@code Accept}, {@code Cache-Control} and {@code User-Agent}.
+     * Whether the request comes from a browser's {@code EventSource}, which never reconnects after an error status. No
+     * other client asks for {@code text/event-stream} with {@code no-cache} and a {@code Mozilla/} user agent.
      */
     private static boolean isEventSource(HttpServerRequest request) {
         MultiMap headers = request.headers();

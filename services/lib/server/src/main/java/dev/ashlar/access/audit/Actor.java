@@ -48,7 +48,10 @@ public record Actor(String token, String user, String address) {
                 .orElse("");
     }
 
-    /** Encodes the token name and the client address as the value of {@link #HEADER}. */
+    /**
+     * Encodes the token name and the client address as the value of {@link #HEADER}, so that the receiver of a relayed
+     * request can log the original client instead of the relaying coordinator.
+     */
     public String toHeader() {
         return URLEncoder.encode(token, UTF_8) + "@" + URLEncoder.encode(address, UTF_8);
     }

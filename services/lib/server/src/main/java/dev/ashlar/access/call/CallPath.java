@@ -10,9 +10,9 @@ import dev.ashlar.access.call.HttpCall.AdmissionClass;
 import dev.ashlar.access.call.HttpCall.InKeyspace;
 
 /**
- * A path template of the HTTP API, with the methods and properties of all {@link HttpCall} endpoints that share it.
- * Templates omit the {@code /keyspaces/NAME} part of a request to a keyspace, and a path parameter matches any text,
- * slashes included. Immutable; looking up a request's path allocates nothing.
+ * A path template of the HTTP API, with the HTTP methods, metrics labels, admission class and keyspace support of all
+ * {@link HttpCall} endpoints that share it. Templates omit the {@code /keyspaces/NAME} part of a request to a keyspace,
+ * and a path parameter matches any text, slashes included. Immutable; looking up a request's path allocates nothing.
  */
 public final class CallPath {
     private static final CallPath UNKNOWN = new CallPath("", List.of());
@@ -73,8 +73,9 @@ public final class CallPath {
     }
 
     /**
-     * Returns the path template that matches a request's path, or else the first template that is a prefix of the path.
-     * The fallback covers variants that the router also serves, such as {@code /v1/txn/} with a trailing slash.
+     * Returns the API path template that matches a request's path. If none does, returns the first one in
+     * {@link HttpCall} order that is a prefix of the path, since the router also serves variants such as
+     * {@code /v1/txn/} for {@code /v1/txn}.
      */
     public static CallPath nearest(String path) {
         CallPath exact = at(path);
@@ -91,8 +92,8 @@ public final class CallPath {
 
     /**
      * Returns the metrics label {@code kind} of a request. A request with an unsupported HTTP method is labelled by its
-     * path: {@code PUT /v1/txn} counts as {@code TXN}. If the path has several kinds, as a key's path does, such a
-     * request counts as {@code OTHER}.
+     * path: {@code PUT /v1/txn} counts as {@code TXN}. If the path's label depends on the method, as with GET and PUT
+     * of a key, such a request counts as {@code OTHER}.
      */
     public static Kind kind(String method, String path) {
         CallPath known = at(path);

@@ -68,7 +68,9 @@ public enum HttpCall {
         /** Requires read access to the key or lock that is named at the end of the path. */
         READ_KEY,
         WRITE_KEY,
-        /** Requires read access to the keys that the query parameter {@code prefix} or {@code key} selects. */
+        /**
+         * The token must have read access to the keys that the query parameter {@code prefix} or {@code key} selects.
+         */
         READ_PREFIX,
         WRITE_PREFIX,
         /**
@@ -88,7 +90,10 @@ public enum HttpCall {
         SHORT,
         /** Counts towards the concurrency limit, unless the query parameter {@code wait} asks for a long poll. */
         SHORT_UNLESS_WAITING,
-        /** Counts towards the concurrency limit, unless the request body is a stream of JSON lines. */
+        /**
+         * A request counts towards the concurrency limit, unless its body is a stream of JSON lines, which may stay
+         * open for a long time.
+         */
         SHORT_UNLESS_STREAMED,
         /**
          * A possibly long-running request, such as a watch or scan. It does not count towards the limit on concurrent
@@ -119,7 +124,8 @@ public enum HttpCall {
         ONLY,
         /**
          * The endpoint is served directly below {@code /v1}. A cluster with one shard also serves it below
-         * {@code /v1/keyspaces/default}, since that keyspace then holds the same keys as {@code /v1/kv}.
+         * {@code /v1/keyspaces/default}, which is then an alias for the keys of {@code /v1/kv}. With more shards the
+         * two have separate keys, since {@code /v1/kv} spans all shards and a keyspace lives in one.
          */
         KEY_TABLE,
         /**
@@ -154,7 +160,10 @@ public enum HttpCall {
         return List.of(methods.split(" "));
     }
 
-    /** The path without a keyspace, as OpenAPI writes it: {@code /v1/leases/{id}}. */
+    /**
+     * The path template in OpenAPI syntax, with any {@code /keyspaces/NAME} scope left out: {@code /v1/leases/{id}}
+     * stands for {@code /v1/keyspaces/NAME/leases/{id}}.
+     */
     public String path() {
         return path;
     }

@@ -58,9 +58,10 @@ public final class AccessFilter {
     /**
      * Creates the filter. The caller must register {@link #handle} as the first route.
      *
-     * @param tokens supplies the valid tokens for each request; empty if authentication is off
+     * @param tokens supplies the valid tokens for each request; an empty {@code Optional} if authentication is off
      * @param peersShowCertificates whether a peer must present a certificate in its TLS handshake
-     * @param origins the web origins that may send writes while authentication is off
+     * @param origins the web origins that may send writes while authentication is off. With it on, origins need no
+     *     check, since a foreign web page has no token
      */
     public AccessFilter(
             Optional<Supplier<TokenTable>> tokens,

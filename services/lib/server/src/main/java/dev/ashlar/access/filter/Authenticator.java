@@ -30,7 +30,8 @@ public final class Authenticator {
      * failed login.
      *
      * @param shown the result of looking up the request's token; empty if it is invalid
-     * @throws ApiException {@code too_many_requests} while the address is throttled, else {@code unauthenticated}
+     * @throws ApiException {@code too_many_requests} if the client's address is throttled, even for a valid token
+     *     unless it was accepted from there before; otherwise {@code unauthenticated} if the token is invalid
      */
     public Token authenticate(String address, Optional<Token> shown) {
         throttle(address, shown.map(Token::name).orElse(""));
@@ -43,11 +44,12 @@ public final class Authenticator {
     }
 
     /**
-     * Refuses a login from a client address with too many failed logins, unless the same credential has been accepted
-     * from that address before.
+     * Refuses a login from a client address with too many failed logins. A token or user that has logged in from that
+     * address before is exempt, so one bad client cannot lock out the others behind the same proxy.
      *
-     * @param credential an identifier of the credential, such as a token name; never the secret
-     * @throws ApiException {@code too_many_requests}
+     * @param credential the identifier that {@link #accepted} gets for this token or user, such as the token's name;
+     *     never the secret
+     * @throws ApiException {@code too_many_requests} if the login is refused
      */
     public void throttle(String address, String credential) {
         long waitMs = attempts.waitMs(address, credential, System.nanoTime());
@@ -58,12 +60,15 @@ public final class Authenticator {
         }
     }
 
-    /** Records a successful login, which exempts this credential at this address from the limit on failed logins. */
+    /**
+     * Records that a valid token or password came from this address, so that it keeps working when other clients'
+     * failures get the address throttled. The exemption lasts until it is evicted from an LRU cache.
+     */
     public void accepted(String address, String credential) {
         attempts.accepted(address, credential);
     }
 
-    /** Records a wrong token or password. */
+    /** Counts a wrong token or password towards throttling the client's address. Warns at most once a minute. */
     public void failed(String address) {
         long now = System.nanoTime();
         attempts.failed(address, now);

@@ -14,8 +14,9 @@ import dev.ashlar.access.token.Token;
  */
 final class CachedCredential {
     /**
-     * Placeholder that is cached after an anonymous request to a public endpoint, so that the request does not inherit
-     * the connection's previous token. Matches no {@code Authorization} header.
+     * Replaces a connection's cached token when an anonymous request to a public endpoint arrives. Otherwise
+     * {@link AccessFilter#isPeer} would judge that request by the previous request's token. Matches no
+     * {@code Authorization} header.
      */
     static final CachedCredential NO_TOKEN = new CachedCredential(new Object(), "", Token.NOBODY);
 
@@ -24,8 +25,8 @@ final class CachedCredential {
     private final Token token;
 
     /**
-     * Creates a cache entry. {@code edition} identifies the currently loaded set of tokens, so that the entry becomes
-     * invalid when the token files change.
+     * Pairs an accepted {@code Authorization} header with its token. {@code edition} identifies the currently loaded
+     * set of tokens, so that the entry becomes invalid when the token files change.
      */
     CachedCredential(Object edition, String header, Token token) {
         this.edition = edition;

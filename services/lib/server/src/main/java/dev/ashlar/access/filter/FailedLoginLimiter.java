@@ -39,7 +39,7 @@ public final class FailedLoginLimiter {
     }
 
     private final Map<String, Address> addresses = new LinkedHashMap<>(64, 0.75f, true);
-    /** Successful logins by address and token name, least recently used first. */
+    /** Pairs of address and token name that have logged in, and so are exempt from throttling. In LRU order. */
     private final SequencedSet<Accepted> accepted = new LinkedHashSet<>();
 
     private final long burstNanos;
@@ -55,7 +55,8 @@ public final class FailedLoginLimiter {
     public synchronized void failed(String address, long nowNanos) {
         Address seen = address(address);
         long from = seen.failed && seen.fullAtNanos - nowNanos > 0 ? seen.fullAtNanos : nowNanos;
-        // Cap the accumulated penalty, so that an address may always try again one second after its last failed login.
+        // Each failure adds a second to the time until the address regains its full allowance. Cap that time, so that
+        // the address may always try again one second after its last failed login.
         seen.fullAtNanos = Math.min(from + REFILL_NANOS, nowNanos + burstNanos + REFILL_NANOS);
         seen.failed = true;
         if (quiet || seen.fullAtNanos - quietAfterNanos > 0) {
@@ -78,7 +79,8 @@ public final class FailedLoginLimiter {
     /**
      * Returns the milliseconds until the address may try to log in again, or 0 if it is not throttled.
      *
-     * @param acceptedToken the name of the presented token if it is valid; otherwise empty
+     * @param acceptedToken the name of the presented token if it is valid; otherwise empty. A token that has logged in
+     *     from this address before does not have to wait
      */
     public long waitMs(String address, String acceptedToken, long nowNanos) {
         if (quiet) {

@@ -129,8 +129,9 @@ public final class Origins {
         if (!site.isEmpty()) {
             return site.equals("same-origin") || site.equals("none");
         }
-        // Browsers send Sec-Fetch-Site only over HTTPS and to localhost, so compare Origin with Host instead. To
-        // prevent DNS rebinding, a request over a loopback connection must also name a loopback host.
+        // Sec-Fetch-Site is absent (browsers send it only over HTTPS and to localhost), so detect a cross-site request
+        // by comparing Origin with Host. To prevent DNS rebinding, a request over a loopback connection must also name
+        // a loopback host.
         return isOwn(origin, authority) && (!isLocal || isLocal(HostAndPort.parseAuthority(authority, -1)));
     }
 

@@ -65,7 +65,7 @@ public sealed interface Permission {
         }
     }
 
-    /** Requires a token that has at least one read or write grant in the named keyspace. */
+    /** Requires a token that has at least one read or write grant in the keyspace {@code name}. */
     record Keyspace(String name) implements Permission {
         @Override
         public boolean isMetBy(Token token) {

@@ -81,9 +81,10 @@ public final class RuleTable implements Rules {
     }
 
     /**
-     * Returns a builder for a rule table.
+     * Returns a builder for a table that maps requests to the permissions they require.
      *
-     * @param key decodes a key from the rest of a path, as the routes do
+     * @param key decodes a key from the part of a path that a placeholder matches (after {@code /v1/kv/}, say), as the
+     *     routes do
      * @param prefix extracts the decoded key prefix from a query string, as the routes do; empty if there is none
      */
     public static Builder of(UnaryOperator<String> key, Function<String, String> prefix) {

@@ -26,8 +26,9 @@ import dev.ashlar.common.memory.Resource;
  * Admission control: refuses requests beyond the {@link ConcurrencyLimit} at once, with 429 and Retry-After. Under
  * overload, every request thus gets a response, and admitted requests are served in time.
  *
- * <p>A connection has one request in flight at a time. Its {@link ConnectionMemory} tracks when that request ends, and
- * which share of the memory budget, such as a keyspace's, the request counts against. Runs on event loops.
+ * <p>An admitted request counts towards the limit until the {@link ConnectionMemory} of its HTTP/1.1 connection reports
+ * that it has ended. This class also selects the {@link Account} that the request's memory is charged to. Runs on event
+ * loops.
  */
 public final class Admission {
     /**
@@ -50,8 +51,10 @@ public final class Admission {
      *
      * @param counts whether a request counts towards the concurrency limit, given its {@linkplain AccessFilter#path
      *     path}; long-running requests do not, and have their own limits
-     * @param peerHeader the header that marks a forwarded request; ignored unless a peer sends it
-     * @param forwardedKeyspace returns the keyspace that a peer's request targets, if that keyspace exists
+     * @param peerHeader the header that marks a forwarded request, which is admitted up to twice the limit; ignored
+     *     unless a peer sends it
+     * @param forwardedKeyspace returns the keyspace that a peer's request targets, if that keyspace exists; it selects
+     *     the request's concurrency limit and memory account
      */
     public Admission(
             ConcurrencyLimits limits,
@@ -80,8 +83,8 @@ public final class Admission {
         }
         ConnectionMemory memory = ConnectionMemory.of(connection.channel(), budget.defaultAccount());
         String path = AccessFilter.path(routing);
-        // A request for /internal/ counts as coming from another process of the cluster, since the access filter has
-        // already refused clients on those paths.
+        // Requests for /internal/ come from peers, since the access filter has already refused clients on those paths.
+        // Peers get separate memory accounts, and twice the concurrency limit.
         boolean ofPeer = path.startsWith("/internal/");
         OptionalInt keyspace = ofPeer ? forwardedKeyspace.apply(request) : OptionalInt.empty();
         Account peers = keyspace.isPresent() ? budget.peers(keyspace.getAsInt()) : budget.peers();

@@ -28,7 +28,10 @@ final class BudgetedAccepts extends ChannelInboundHandlerAdapter {
         this.heap = heap;
     }
 
-    /** Returns the tracker of a connection's heap usage; empty unless the connection was accepted on a TCP port. */
+    /**
+     * Returns the tracker of a connection's heap usage. Only incoming TCP connections are tracked, so the result is
+     * empty for others, such as outgoing connections or Unix domain sockets.
+     */
     static Optional<ConnectionCost> costOf(Channel channel) {
         return Optional.ofNullable(channel.attr(ACCEPTED).get()).map(Accepted::cost);
     }

@@ -37,8 +37,8 @@ final class ConnectionBudget {
     static final long IDLE_NANOS = 2_000_000_000L;
 
     /**
-     * Maximum number of extra connections that each port accepts once the memory budget for connections is used up.
-     * Small enough that the extra connections of all ports fit into the spare heap.
+     * Maximum number of connections that each port still accepts once the memory budget for connections is used up, so
+     * that peers and health probes can connect. Small enough that those of all ports fit into the unbudgeted heap.
      */
     private static final int POOL_WITHOUT_MEMORY = 96;
 

@@ -82,8 +82,8 @@ final class ConnectionCost extends ChannelDuplexHandler {
     }
 
     /**
-     * Adds a new connection's heap usage to the memory budget even though the budget is full. This is safe because each
-     * port accepts only a small number of such extra connections.
+     * Adds a new connection's heap usage to the memory budget even though the budget is full. Each port accepts a few
+     * connections over budget, too few to exhaust the heap, so that peers and health probes can still connect.
      */
     void admitToOverflow() {
         isInOverflow = true;

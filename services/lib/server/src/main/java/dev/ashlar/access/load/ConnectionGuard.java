@@ -74,16 +74,19 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
     private final Map<Client, Integer> connections = new ConcurrentHashMap<>();
     private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
 
-    /** Enables Netty's channel extensions, which loads this class. Must be called before any port is opened. */
+    /**
+     * Turns on the connection limits, by telling Netty to find this class through {@code ServiceLoader} and call it for
+     * every new channel. Must be called before any port is opened.
+     */
     public static void install() {
         System.setProperty("io.netty.bootstrap.extensions", "serviceload");
     }
 
     /**
-     * Sets the callback that runs before the first read of each connection, replacing any previous one. The callback
-     * receives the context of the first Netty handler, and a {@code Runnable} that clears the deadline for receiving
-     * request headers. Code that parses requests itself, bypassing the HTTP decoder, must run it for each request, or
-     * the connection is closed as too slow.
+     * Sets a callback that can add Netty handlers to each connection before its first read. Replaces any previous
+     * callback. The callback receives the context of the first Netty handler, and a {@code Runnable} that clears the
+     * deadline for receiving request headers. Code that parses requests itself, bypassing the HTTP decoder, must call
+     * that {@code Runnable} for each request, or the connection is closed as too slow.
      */
     public static void beforeFirstRead(BiConsumer<ChannelHandlerContext, Runnable> task) {
         beforeFirstRead = task;
@@ -103,8 +106,8 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
     }
 
     /**
-     * Counts the heap usage of connections accepted from now on against the given memory budget. Without this call,
-     * connections use a separate budget that is sized from the heap.
+     * Sets the memory budget that new connections reserve their heap usage from. Without this call, they use a separate
+     * budget, a fraction of the maximum heap size.
      */
     public static synchronized void countIn(Budget memory) {
         heap = memory.connections();
@@ -183,7 +186,10 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
         }
     }
 
-    /** The first handler of a connection. It sees the raw input, and enforces the per-client limit and the timeouts. */
+    /**
+     * The first handler of a connection. It sees the raw input, and enforces the limit on connections per client
+     * address, and the timeouts for receiving request headers and bodies.
+     */
     private final class Guard extends ChannelInboundHandlerAdapter {
         private final RequestProgress progress = new RequestProgress();
         private final Optional<ConnectionCost> cost;

@@ -32,8 +32,9 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
      */
     private static final long POLL_MS = 100;
     /**
-     * How long another store may pause reading a response before its connection counts as stalled, and may be closed to
-     * free memory. A healthy store pauses while it waits for memory of its own.
+     * How long, in nanoseconds, another store may pause reading a response before its connection counts as stalled, and
+     * may be closed to free memory. Stores get this grace period because even a healthy one stops reading until its own
+     * memory budget has room for the response.
      */
     private static final long PEER_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(Limits.WRITE_TIMEOUT_MS);
 
@@ -64,7 +65,8 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
 
     /**
      * Returns the handler that tracks a connection's request and response memory. The first call installs the handler,
-     * which then counts that memory against {@code account}.
+     * which then counts that memory against {@code account}, a share of the process's memory budget, such as a
+     * keyspace's.
      */
     public static ConnectionMemory of(Channel channel, Account account) {
         ConnectionMemory memory = channel.attr(KEY).get();
@@ -76,7 +78,10 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
         return memory;
     }
 
-    /** Returns the memory accounting of a request's connection. The request must have passed {@link Admission}. */
+    /**
+     * Returns the handler that tracks the memory of request bodies and unsent responses on a request's connection. The
+     * request must have passed {@link Admission}.
+     */
     public static ConnectionMemory of(HttpServerRequest request) {
         return ((ConnectionBase) request.connection()).channel().attr(KEY).get();
     }
@@ -89,16 +94,16 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
     }
 
     /**
-     * Counts the current request against another share of the memory budget, such as that of its keyspace. Call it
-     * before the request reserves any memory.
+     * Charges the current request's memory to {@code payer}, such as its keyspace's account, instead of the account
+     * that {@link Admission} selected. Call it before the request reserves any memory.
      */
     public void chargeTo(Account payer) {
         account = payer;
     }
 
     /**
-     * Releases the resources of the connection's previous request, and starts tracking a new request. {@code payer} is
-     * the share of the memory budget, such as a keyspace's, that the new request counts against.
+     * Starts tracking a new request, whose memory is charged to the account {@code payer}. First releases any memory
+     * and concurrency permit that the connection's previous request still holds.
      */
     void begin(HttpServerResponse next, Account payer, boolean ofPeer) {
         end();
@@ -108,14 +113,17 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
         received();
     }
 
-    /** Marks the request body as still uploading. The time until {@link #received} does not count as latency. */
+    /**
+     * Marks the request body as still uploading. The adaptive concurrency limit ignores the time until
+     * {@link #received}, since a slow upload does not indicate overload.
+     */
     public void receiving() {
         isReceiving = true;
     }
 
     /**
-     * Restarts the latency clock of the current request. Called when its headers have arrived, and again when its body
-     * is complete.
+     * Starts measuring the request's latency for the adaptive concurrency limit. Called when the headers have arrived,
+     * and again when the body is complete, which discards the upload time.
      */
     public void received() {
         isReceiving = false;
@@ -123,8 +131,8 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
     }
 
     /**
-     * Time since the current request was fully received. Upload time is excluded, since a slow client does not indicate
-     * overload.
+     * Nanoseconds since the current request was fully received, which the concurrency limit uses to detect overload.
+     * Upload time is excluded, since a slow client does not indicate overload.
      */
     public long latencyNanos() {
         return isReceiving ? 0 : System.nanoTime() - receivedNanos;

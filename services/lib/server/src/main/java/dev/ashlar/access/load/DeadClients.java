@@ -55,7 +55,10 @@ final class DeadClients {
     private static final int IDLE_S = 30;
     private static final int PROBE_EVERY_S = 10;
 
-    /** Number of consecutive unacknowledged keep-alives or retransmissions that indicates more than packet loss. */
+    /**
+     * Number of consecutive unacknowledged keep-alives after which the kernel closes a connection, and of
+     * retransmissions after which a client counts as unresponsive. Fewer may be ordinary packet loss.
+     */
     private static final int ATTEMPTS = 3;
 
     /**
@@ -159,7 +162,10 @@ final class DeadClients {
         }
     }
 
-    /** The kernel prints an address as 32-bit words in the byte order of the machine. */
+    /**
+     * Parses an IP address from {@code /proc/self/net/tcp} or {@code tcp6}, which print it as hexadecimal 32-bit words
+     * in native byte order: 127.0.0.1 is {@code 0100007F} on x86.
+     */
     private static InetAddress address(String hex) {
         ByteBuffer bytes = ByteBuffer.allocate(hex.length() / 2).order(ByteOrder.nativeOrder());
         for (int end = 8; end <= hex.length(); end += 8) {

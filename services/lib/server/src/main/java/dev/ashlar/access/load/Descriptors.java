@@ -46,9 +46,9 @@ record Descriptors(long limit, long open) {
     }
 
     /**
-     * The number of file descriptors that one connection pool may use, as a fraction of the {@link #reserve}. This
-     * limits each pool of outgoing connections, and the extra incoming connections that each port accepts when
-     * descriptors run low.
+     * Maximum size of a pool of outgoing connections: 1/16 of the file descriptors kept free ({@link #reserve}), and at
+     * least 8. Each port also accepts this many more connections once only those descriptors are left, so that peers
+     * can still connect.
      */
     int poolSize() {
         return (int) Math.max(POOL_MIN, reserve() / POOLS_IN_RESERVE);

@@ -14,7 +14,10 @@ import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
 
-/** Waits for a memory reservation without blocking an event loop. */
+/**
+ * Lets a request wait until the process's memory budget has room for its body or response, without blocking an event
+ * loop.
+ */
 public final class MemoryWait {
     private static final long RETRY_AFTER_MS = 1_000;
 

@@ -17,8 +17,8 @@ final class TlsBuffers extends AbstractByteBufAllocator {
     private TlsBuffers() {}
 
     /**
-     * Switches a new connection to pooled heap buffers if it uses TLS. The check is deferred to the first read, since
-     * Vert.x may add its TLS handler after this call.
+     * Switches a new connection to pooled heap buffers if it uses TLS, which avoids allocating a new 16 KiB buffer for
+     * every TLS record. The check is deferred to the first read, since Vert.x may add its TLS handler after this call.
      */
     static void install(Channel channel) {
         channel.pipeline().addFirst(new ChannelInboundHandlerAdapter() {

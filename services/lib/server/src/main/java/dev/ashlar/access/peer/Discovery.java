@@ -47,10 +47,11 @@ public final class Discovery {
     private volatile List<String> known;
 
     /**
-     * Creates the discovery without any DNS query.
+     * Configures how the coordinators are found. Sends no DNS query yet.
      *
      * @param setting base URLs separated by commas, or {@code srv:} and a DNS name
-     * @param expect the expected number of coordinators; 0 if unknown
+     * @param expect the expected number of coordinators, used to fill in those missing from a truncated DNS reply; 0 if
+     *     unknown
      */
     public Discovery(Vertx vertx, String setting, int expect) {
         this(vertx, setting, expect, new DnsClientOptions());
@@ -90,7 +91,7 @@ public final class Discovery {
         return known;
     }
 
-    /** Starts a DNS lookup, unless one is in flight. */
+    /** Starts an SRV lookup to refresh the coordinators' URLs, unless one is in flight. */
     private synchronized CompletableFuture<Void> lookUp() {
         if (lookup.isDone()) {
             lookup = firstKnown(candidates(), 0)

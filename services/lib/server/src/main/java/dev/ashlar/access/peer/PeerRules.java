@@ -27,10 +27,10 @@ import dev.ashlar.common.error.ErrorCode;
  * <ol>
  *   <li>A request carries the cluster id once the sender knows it, and the receiver refuses a foreign id before it
  *       acts. A request without an id is served.
- *   <li>A request with an id also identifies its sender, so the receiver can refuse the processes of a cluster that was
- *       cloned from its disks ({@link Senders}).
- *   <li>Only a refusal that demonstrably comes from an Ashlar process proves that nothing was executed. Callers check
- *       this with {@link Responses}.
+ *   <li>A request with an id also carries the sender's name and advertised address. A clone, started from copies of
+ *       this cluster's disks, has the same id and names but other addresses, and is refused for that ({@link Senders}).
+ *   <li>Only a refusal from an Ashlar process, not an error from a proxy, proves that nothing was executed and that a
+ *       retry is safe. Callers check this with {@link Responses}.
  *   <li>If a DNS lookup fails, the sender keeps using the peer's last IP address for as long as the responses from
  *       there carry this cluster's id ({@link Names}).
  * </ol>
@@ -78,8 +78,8 @@ public final class PeerRules {
     }
 
     /**
-     * Returns the sender check, which refuses the processes of a cluster that was started from copies of this cluster's
-     * disks. HTTP and Raft connections share it.
+     * Returns the check that refuses a peer which advertises an unexpected address. It keeps out clones of this
+     * cluster, whose copied disks still list this cluster's addresses. HTTP and Raft connections share it.
      */
     public Senders senders() {
         return senders;
@@ -97,9 +97,9 @@ public final class PeerRules {
     }
 
     /**
-     * Checks the cluster id and the sender of an incoming request, and adds the cluster id to the response. A process
-     * that has not joined a cluster accepts every request: it has no data to protect, and must respond to the
-     * coordinators that it is about to join.
+     * Refuses a request with a foreign cluster id, or whose sender is known at another address. Otherwise adds the
+     * cluster id to the response. A process that has not joined a cluster accepts every request: it has no data to
+     * protect, and cannot join without responding to the coordinators.
      *
      * @throws ApiException {@code no_leader}, which every sender understands as "nothing was executed, try again"
      */
@@ -111,8 +111,8 @@ public final class PeerRules {
         }
         String sender = request.getHeader(SENDER);
         if (isOtherCluster(named, sender == null || BOOTSTRAP.equals(request.path()) ? "" : sender)) {
-            // Close the connection of a refused sender, so that its retry opens a new one, which a Kubernetes Service
-            // may route to a different pod.
+            // The sender may have reached the wrong cluster. Close the connection, so that its retry opens a new one,
+            // which a Kubernetes Service may route to a pod of the right cluster.
             request.response()
                     .putHeader(CLUSTER, ClusterHeader.OTHER)
                     .putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
@@ -135,8 +135,9 @@ public final class PeerRules {
      * Opens a request to a peer, resolving its host name off the event loop. Connections are pooled by IP address, not
      * by name, so requests follow a pod that restarts with a new address.
      *
-     * @param then callback that sends the request. It gets the result of {@code client.request} immediately, on the
-     *     thread that made that call
+     * @param then callback that sends the request. It gets the possibly incomplete future from
+     *     {@link HttpClient#request}. It runs on the calling thread if the peer's IP address is cached, and otherwise
+     *     after the DNS lookup, in the caller's Vert.x context if there is one
      */
     public <T> Future<T> open(
             HttpClient client, RequestOptions request, Function<Future<HttpClientRequest>, Future<T>> then) {
@@ -145,7 +146,8 @@ public final class PeerRules {
             request.putHeader(CLUSTER, own).putHeader(SENDER, senders.own());
         }
         CompletableFuture<InetAddress> found = names.address(request.getHost());
-        // Fast path of every forwarded request: the address is cached, so continue without rescheduling.
+        // Fast path of every forwarded request: the peer's IP address is in the DNS cache, so connect right away
+        // instead of queuing a task on the event loop.
         if (found.isDone() && !found.isCompletedExceptionally()) {
             return then.apply(connect(client, request, found.join()));
         }
