@@ -48,8 +48,9 @@ public class AccessRoute {
     }
 
     void register(@Observes Router router, RequestRecorder recorder) {
-        // Register the recorder before the access filter, so that refused requests are recorded too. Both have the same
-        // order() value, so Vert.x runs them in the sequence in which they are added.
+        // Register RequestRecorder before the access filter, so that refused requests also appear in the metrics and
+        // the access log. Both have the same order() value, so Vert.x runs them in the sequence in which they are
+        // added.
         router.route().order(AccessFilter.ORDER).handler(recorder::handle);
         origins.register(router);
         router.route().order(AccessFilter.ORDER).handler(filter::handle);
@@ -106,8 +107,8 @@ public class AccessRoute {
         RuleTable.Builder rules = RuleTable.of(AccessRoute::key, AccessRoute::prefix);
         for (HttpCall call : HttpCall.values()) {
             String methods = String.join(" ", call.methods());
-            // Drop everything after the path's first placeholder: /a/{name}/b becomes /a/{name}. In an authorization
-            // rule, a placeholder matches the whole rest of the path, including slashes.
+            // Register the authorization rule under the endpoint's path up to its first placeholder: /a/{name}/b
+            // becomes /a/{name}. In a rule, a placeholder matches the whole rest of the path, including slashes.
             String path = call.path().replaceFirst("}.*", "}");
             rules = switch (call.needs()) {
                 case READ_KEY -> rules.readKey(methods, path);

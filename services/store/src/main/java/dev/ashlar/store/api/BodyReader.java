@@ -45,9 +45,15 @@ public final class BodyReader {
     private static final int VALUE_COPIES = 2;
 
     private static final int BODY_COPIES = 3;
-    /** Bytes that Netty and Vert.x read ahead while a request is paused. */
+    /**
+     * Estimate of the most bytes that Netty and Vert.x buffer for a paused request. They are charged to the memory
+     * budget while the request waits.
+     */
     private static final int READ_AHEAD_BYTES = 128 << 10;
-    /** A body up to this size usually arrives in one chunk, so it needs no timer that detects a slow client. */
+    /**
+     * A body up to this size usually arrives in one chunk, so no timer checks its upload speed. If only a part arrives,
+     * the stalled upload can still be aborted to free its memory.
+     */
     private static final int SMALL_BYTES = 16 << 10;
 
     /**
@@ -59,9 +65,9 @@ public final class BodyReader {
     private static final long PACE_MS = 500;
 
     /**
-     * An upload counts as making progress each time its received size grows by more than 1/512, such as 2 KiB after the
-     * first MiB. An upload without progress can be aborted to free its memory. If every byte counted, a client could
-     * hold that memory by sending a trickle.
+     * An upload makes progress when it has grown by more than 1/512 of its size at the last progress: at 1 MiB, by 2
+     * KiB. After five seconds without progress, it can be aborted to free its memory. If every byte counted, a client
+     * could hold that memory by sending a trickle.
      */
     private static final int PROGRESS_DIVISOR = 512;
 

@@ -18,7 +18,10 @@ import dev.ashlar.store.kv.row.Keys;
  * holder could acquire the lock between the check and the write (ADR 009).
  */
 public final class Fences {
-    /** Prefix of a percent-encoded lock name (RFC 8187). Headers are ASCII, so other characters need this form. */
+    /**
+     * Marker at the start of an {@code Ashlar-Fencing} value whose lock name is percent-encoded (RFC 8187). This form
+     * lets an ASCII header carry a non-ASCII name.
+     */
     private static final String ENCODED = "UTF-8''";
 
     private Fences() {}

@@ -21,8 +21,9 @@ public final class Headers {
     /** Response header with the ID of the key's lease. */
     public static final CharSequence LEASE = HttpHeaders.createOptimized("Ashlar-Lease");
     /**
-     * Response header with the shard's clock in milliseconds, against which key expiry is measured. Sent with a page of
-     * scan results that another store has requested.
+     * Response header with the current time in milliseconds on the clock by which the shard's leader expires keys. Sent
+     * with a page of scan results, so that the requesting store can convert the keys' expiry times to its own wall
+     * clock.
      */
     public static final CharSequence SHARD_TIME_MS = HttpHeaders.createOptimized("Ashlar-Shard-Time-Ms");
     /** Request header that names the store that forwarded the request. Such a request is not forwarded again. */
@@ -90,7 +91,7 @@ public final class Headers {
         return LINES.contains(type.strip().toLowerCase(Locale.ROOT));
     }
 
-    /** The comma-separated values of a header that may be repeated. Null if the request lacks the header. */
+    /** Joins all values of a repeated header into one comma-separated string. Null if the request lacks the header. */
     public static String list(HttpServerRequest request, CharSequence name) {
         String first = request.headers().get(name);
         if (first == null) {

@@ -53,8 +53,9 @@ public final class JsonText {
     }
 
     /**
-     * Appends JSON values to {@code out}, without separators. The text reaches {@code out} only when {@code values}
-     * flushes the generator or returns.
+     * Runs the callback {@code values} with a Jackson generator that appends to {@code out}. The callback writes its
+     * own separators between top-level values, such as NDJSON's line feeds. Output is buffered until the callback
+     * flushes or returns.
      */
     public static void append(StringBuilder out, Content values) {
         try (JsonGenerator json = FACTORY.createGenerator(new BuilderWriter(out))) {
@@ -74,8 +75,8 @@ public final class JsonText {
     }
 
     /**
-     * The character escapes of JSON responses, which stay the same across releases. U+2028 and U+2029 are escaped
-     * because some clients treat them as line breaks.
+     * Defines how JSON responses escape characters. Overrides Jackson's defaults, so that clients get the same bytes
+     * from every release. U+2028 and U+2029 are escaped because some clients treat them as line breaks.
      */
     private static final class Escapes extends CharacterEscapes {
         private static final SerializableString LINE_SEPARATOR = new SerializedString("\\u2028");

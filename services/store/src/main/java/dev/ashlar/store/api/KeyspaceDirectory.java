@@ -10,14 +10,15 @@ import dev.ashlar.etcd.call.Backend;
  */
 public interface KeyspaceDirectory {
     /**
-     * A keyspace's numeric ID, and the backend that serves its requests at this store. The backend holds the keyspace's
-     * limits and its change feed.
+     * A keyspace's numeric ID, and the object that executes its requests at this store. That object holds the
+     * keyspace's limits and the stream of changes that its watches read.
      */
     record Entry(int number, Backend backend) {}
 
     /**
-     * Finds a keyspace, if need be by asking the leader. Must be called on an event loop, and completes on the same one. Fails
-     * with an {@link dev.ashlar.common.error.ApiException}.
+     * Finds a keyspace by name, and asks the leader of shard 0 if this store does not know the name. Must be called on
+     * an event loop, and completes on the same one. Fails with an {@link dev.ashlar.common.error.ApiException} if the
+     * name is invalid, the keyspace does not exist, or the leader cannot be reached.
      */
     Future<Entry> find(String name);
 }

@@ -29,7 +29,7 @@ public class RecentLoad {
             Stream.generate(LongAdder::new).limit(WITHIN_MS.length).toArray(LongAdder[]::new);
     private final Deque<Sample> samples = new ArrayDeque<>();
 
-    /** Counts a completed request. */
+    /** Adds a completed request to the request rates and latency that this store reports to the coordinators. */
     void add(boolean read, boolean isFailed, long nanos) {
         (read ? reads : writes).increment();
         latencyMicros.add(nanos / 1_000);

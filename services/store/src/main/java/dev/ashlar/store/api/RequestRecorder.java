@@ -71,9 +71,10 @@ class RequestRecorder {
     }
 
     /**
-     * Whether a request comes from another node or from the continuous backup. Both try stores until they find the
-     * leader, so their errors must not count as failures of the cluster. False if the response is 401 or 403, since
-     * anyone may have sent that request; call this only after the access filter has run.
+     * Whether a request comes from another node or from the archiver, which continuously backs up changes. Both try
+     * stores until they find the leader, so the "not leader" responses they get must not count as failures in the
+     * request metrics. False if the response is 401 or 403, since anyone may have sent that request; call this only
+     * after the access filter has run.
      */
     private static boolean isInternal(HttpServerRequest request, String path) {
         int status = request.response().getStatusCode();
@@ -83,8 +84,9 @@ class RequestRecorder {
     }
 
     /**
-     * Whether a path is one of the continuous backup's endpoints below {@code /v1/archive}. False for a path that the
-     * router normalizes to another route, such as {@code /v1/archive/../txn}.
+     * Whether a raw request path is a backup endpoint below {@code /v1/archive}, whose requests are left out of the
+     * metrics and the access log. False for a path that the router normalizes to another route, such as
+     * {@code /v1/archive/../txn}.
      */
     static boolean isOfArchiver(String path) {
         return path.startsWith(ARCHIVE) && ARCHIVER.matcher(path).matches();

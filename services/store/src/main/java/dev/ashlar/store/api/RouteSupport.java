@@ -135,7 +135,7 @@ public class RouteSupport {
         }
     }
 
-    /** Sends an error response with the header {@code Ashlar-Shard}. */
+    /** Sends an error response, with the number of the affected shard in the header {@code Ashlar-Shard}. */
     public void fail(HttpServerRequest request, int shard, ApiException problem) {
         fail(request, shard, problem, "");
     }

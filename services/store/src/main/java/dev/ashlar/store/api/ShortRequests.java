@@ -35,8 +35,8 @@ public final class ShortRequests {
     }
 
     /**
-     * Whether a request is expected to end soon, unlike a long poll or a stream, and its path names no keyspace.
-     * Requests to a named keyspace are excluded because that keyspace's own concurrency limit is applied to them later.
+     * Whether the store's admission control counts a request towards its concurrency limit. False for long requests,
+     * such as long polls and streams, and for a path that names a keyspace, whose own limit is applied later.
      */
     static boolean isShortWithoutKeyspace(HttpServerRequest request, String path) {
         return isShortWithoutKeyspace(
@@ -44,8 +44,9 @@ public final class ShortRequests {
     }
 
     /**
-     * Whether a request is expected to end soon, unlike a long poll or a stream, and its URL path does not address a
-     * named keyspace. The query and the content type may be null.
+     * Whether the store's admission control counts a request towards its concurrency limit. False for long requests,
+     * such as long polls and streams, and for a path that names a keyspace, whose own limit is applied later. The query
+     * and the content type may be null.
      */
     static boolean isShortWithoutKeyspace(HttpMethod method, String path, String query, String contentType) {
         CallPath call = CallPath.nearest(path);
@@ -54,7 +55,7 @@ public final class ShortRequests {
 
     /** Whether the query asks for a long poll, that is, its parameter {@code wait} is a duration above zero. */
     private static boolean waits(String query) {
-        // Fast path: a query without "wait" and without percent-encoding cannot contain that parameter.
+        // Fast path: skip parsing unless the query contains the text "wait", or a '%' that might encode it (%77ait).
         if (query == null || (query.indexOf('%') < 0 && !query.contains("wait"))) {
             return false;
         }
@@ -62,7 +63,8 @@ public final class ShortRequests {
             String wait = QueryString.find(query, "wait");
             return !wait.isEmpty() && Durations.parseMs("parameter 'wait'", wait, 0, Limits.WAIT_MS_MAX) > 0;
         } catch (ApiException invalid) {
-            // Do not treat a request with an invalid query as a long poll: its route will refuse it at once.
+            // The route refuses an invalid query at once, so the request is short and counts towards the concurrency
+            // limit.
             return false;
         }
     }

@@ -36,7 +36,10 @@ public class StoreAdmission {
     private final ConcurrencyLimits limits;
     private final Admission http;
 
-    /** Maps a keyspace's ID to the nanoseconds recently spent applying its commands, as reported by the leader. */
+    /**
+     * Maps a keyspace's ID to the total nanoseconds that the leader spent applying that keyspace's Raft commands in the
+     * last minute. Shows whether one keyspace delays the others.
+     */
     private volatile Map<Integer, Long> leaderApplyNanos = Map.of();
 
     @Inject
@@ -48,8 +51,8 @@ public class StoreAdmission {
     }
 
     /**
-     * @param local supplies the keyspaces from this store's replica of shard 0, the shard that holds all keyspaces;
-     *     empty if this store has no such replica
+     * @param local looks up which keyspaces exist, and the time spent applying their commands, in this store's replica
+     *     of shard 0, which holds all keyspaces; returns an empty Optional if this store has no such replica
      */
     StoreAdmission(Budget budget, long targetNanos, Supplier<Optional<VisibleKeyspaces>> local) {
         this.local = local;
@@ -63,8 +66,9 @@ public class StoreAdmission {
     }
 
     /**
-     * Records how much time the leader recently spent applying each keyspace's commands, which shows whether one
-     * keyspace delays others. A store without a replica of the keyspaces cannot measure these times itself.
+     * Saves from the leader's report how long it spent applying each keyspace's commands, which shows whether one
+     * keyspace delays others. These times are used only if this store cannot measure them itself, because it has no
+     * replica of shard 0, which holds all keyspaces.
      */
     public void reported(KeyspaceReport report) {
         leaderApplyNanos = report.getKeyspacesList().stream()

@@ -11,9 +11,16 @@ import dev.ashlar.store.membership.ReadyState;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * Replaces errors that clients do not retry, such as 409, with a retryable 503 while the store is starting. Such errors
- * may be temporary then: a new cluster has the oldest data format until its shards are assigned to stores, and lacks
- * the keyspaces declared in its configuration until the leader creates them. Thread-safe.
+ * Tracks the store's startup, during which two errors are sent as a retryable 503 instead of a 409, which clients do
+ * not retry. Both may be temporary in a new cluster:
+ *
+ * <ul>
+ *   <li>The request needs a newer data format. The cluster has the oldest format until its shards are assigned to
+ *       stores.
+ *   <li>The keyspace does not exist. The leader may not have created the keyspaces declared in the configuration yet.
+ * </ul>
+ *
+ * <p>Thread-safe.
  */
 @Singleton
 public class StoreStart {
@@ -30,7 +37,10 @@ public class StoreStart {
         this.awaitsKeyspaces = config.keyspacesDir().isPresent();
     }
 
-    /** Whether the replicas of this store have caught up since the process started. */
+    /**
+     * Whether this store has the shard map and has finished its startup wait for its replicas to catch up with their
+     * leaders. Stays true if a replica falls behind later.
+     */
     public boolean hasCaughtUp() {
         return readiness.waitingFor().isEmpty() && !map.state().map().isEmpty();
     }

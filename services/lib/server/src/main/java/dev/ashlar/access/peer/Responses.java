@@ -27,12 +27,15 @@ public final class Responses {
         return isUnmarkedError(status, headers) && !hasErrorCode(headers, body);
     }
 
-    /** Whether a response is an error without an Ashlar header, so that only its body can show who sent it. */
+    /**
+     * Whether a response is an error without any {@code Ashlar-*} header. Only its body can then show whether it comes
+     * from an Ashlar process or from a proxy.
+     */
     public static boolean isUnmarkedError(int status, MultiMap headers) {
         return status / 100 != 2 && !isMarked(headers);
     }
 
-    /** Whether a response has a header of Ashlar, such as a leader hint. */
+    /** Whether a response has any {@code Ashlar-*} header, which shows that Ashlar created it and not a proxy. */
     public static boolean isMarked(MultiMap headers) {
         for (Map.Entry<String, String> header : headers) {
             if (header.getKey().regionMatches(true, 0, HEADER_PREFIX, 0, HEADER_PREFIX.length())) {
@@ -43,8 +46,8 @@ public final class Responses {
     }
 
     /**
-     * Whether a process of another cluster has refused the request without executing it. A clone and its original count
-     * as different clusters.
+     * Whether a process of another cluster has refused the request without executing it. A cluster started from copies
+     * of this cluster's disks also counts as another cluster.
      */
     public static boolean isOfOtherCluster(MultiMap headers) {
         return ClusterHeader.OTHER.equals(headers.get(ClusterHeader.NAME));
@@ -75,8 +78,9 @@ public final class Responses {
     }
 
     private static boolean hasErrorCode(MultiMap headers, Buffer body) {
-        // A response to HEAD has no body in which to look for Ashlar's error code, so only its Content-Type is checked.
-        // A proxy's error may then pass for a refusal by Ashlar, which is harmless: HEAD is safe to retry.
+        // A response to HEAD has no body with an error code, so the Content-Type alone decides whether Ashlar sent it.
+        // A proxy's error (outcome unknown) may then pass for Ashlar's refusal (not executed). The difference does not
+        // matter, since HEAD changes nothing.
         String length = headers.get(HttpHeaders.CONTENT_LENGTH);
         boolean isOfHead = body.length() == 0 && length != null && !length.equals("0");
         return isProblem(headers) && (isOfHead || body.toString().contains(ProblemAnswer.TYPE));

@@ -21,9 +21,11 @@ import dev.ashlar.common.Limits;
  * <ol>
  *   <li>A process sends its name and advertised address in each request to a peer, and in each Raft handshake. The
  *       socket's address is never compared, since proxies and NAT change it.
- *   <li>A receiver that knows another address for that name refuses the sender.
+ *   <li>The receiver refuses the sender if that address differs from the one it has on record for the name.
  *   <li>An unknown name is admitted, and so is a sender without this information, such as a release before 0.6.0.
- *   <li>Each check looks the address up again, so a process that has moved is admitted once the map is updated.
+ *   <li>Each check looks the address up again, so a process that has moved is admitted once it has reported its new
+ *       address to the coordinators and they have updated the map. A clone must therefore be configured with its own
+ *       coordinators.
  * </ol>
  *
  * <p>Thread-safe.
@@ -51,7 +53,10 @@ public final class Senders {
 
     /** Lookup of the addresses at which this process knows its peers. */
     public interface Addresses {
-        /** Returns the advertised {@code host:port} of a process's API, or an empty string. Must not block. */
+        /**
+         * Returns the advertised API address ({@code host:port}) of the named peer, or an empty string if the peer is
+         * unknown. Must not block.
+         */
         String of(Kind kind, String name);
     }
 
@@ -74,8 +79,8 @@ public final class Senders {
 
     private final LongSupplier nanos;
     /**
-     * Peers that were refused for advertising an unexpected address, each with the time of its last refusal in
-     * nanoseconds.
+     * Peers that were refused because their advertised address differs from the one on record. Each maps to the time of
+     * its last refusal in nanoseconds, so that {@link #warnings} reports only recent refusals.
      */
     private final Map<Sender, Long> refusedNanos = new HashMap<>();
 
@@ -112,8 +117,8 @@ public final class Senders {
     }
 
     /**
-     * Returns a warning for each process that was refused in the last five minutes, and whose advertised address still
-     * differs from the one known for its name.
+     * Returns a warning for each peer whose requests this process refused in the last five minutes because the peer's
+     * advertised address differed from the one on record. Omits peers whose address now matches.
      */
     public synchronized List<String> warnings() {
         forgetEnded();

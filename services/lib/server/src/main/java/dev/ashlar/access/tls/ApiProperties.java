@@ -5,8 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * System properties that configure the API's HTTP server. They disable Quarkus's URI validation and, if
- * {@code ASHLAR_TLS_DIR} is set, derive from it the six Quarkus settings that serve the API over TLS only.
+ * Builds the system properties that configure the API's HTTP server. Quarkus's URI validation is disabled, since its
+ * 400 response has no error message. If {@code ASHLAR_TLS_DIR} is set, the API is served over TLS only, with the
+ * certificate, private key and CAs in that directory.
  */
 public final class ApiProperties {
     /** The name of the API's configuration in Quarkus's TLS registry. */

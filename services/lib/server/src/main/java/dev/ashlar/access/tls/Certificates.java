@@ -34,9 +34,10 @@ import dev.ashlar.common.disk.StartRefusedException;
  *   <li>One directory holds {@code tls.crt}, {@code tls.key} and {@code ca.crt}, as cert-manager writes them.
  *       {@code ca.crt} may contain several CAs.
  *   <li>Connections between processes use mutual TLS 1.3, with host name verification.
- *   <li>The files are reloaded every five seconds, and the next handshake uses the new contents. The sockets' options
- *       are not replaced, since Vert.x briefly refuses connections when they are. Invalid files are ignored and logged
- *       once. An expired certificate never replaces a valid one.
+ *   <li>The files are reloaded every five seconds, and the next handshake uses the new contents. A reload swaps the
+ *       contents of the key and trust managers, since updating a Vert.x server's TLS options would make it briefly
+ *       refuse connections. Invalid files are ignored and logged once. An expired certificate never replaces a valid
+ *       one.
  * </ol>
  *
  * <p>Thread-safe.
@@ -49,8 +50,8 @@ public final class Certificates implements AutoCloseable {
     private static final long HANDSHAKE_MS = 5_000;
 
     /**
-     * Key options that use one key manager for all server names. Vert.x's own options copy the keys once for each name,
-     * and would never see a renewed certificate.
+     * Gives Vert.x one shared key manager for all SNI host names. Vert.x's own {@code KeyCertOptions} copy the
+     * certificate and private key once per host name, and would never see a renewed certificate.
      */
     private record SharedKeyOptions(KeyManagerFactory keys) implements KeyCertOptions {
         @Override
@@ -122,7 +123,8 @@ public final class Certificates implements AutoCloseable {
     }
 
     /**
-     * Configures the API server with the certificate and the CAs, and moves its handshakes to Vert.x's internal pool.
+     * Configures the API server with the certificate and the CAs, and runs its TLS handshakes on worker threads so that
+     * they do not block the event loops.
      */
     public void serveApi(HttpServerOptions options) {
         // Run TLS handshakes on worker threads. Each takes over a millisecond, so thousands of clients reconnecting

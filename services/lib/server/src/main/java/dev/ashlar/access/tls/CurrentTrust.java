@@ -16,9 +16,11 @@ import io.netty.handler.ssl.ResumableX509ExtendedTrustManager;
  * Trust manager whose CAs can be replaced at run time. Each handshake uses the newest CAs.
  *
  * <p>The JDK does not verify certificates when a TLS session is resumed, so Netty calls this class to verify them
- * afterwards. A failure then closes the connection instead of starting a full handshake, so a client that has renewed
- * its certificate would keep failing with its old session. Sessions with a client certificate are therefore not
- * resumable in TLS 1.3, and in TLS 1.2 only until the next periodic call of {@link #endSessions}.
+ * afterwards. A failure then closes the connection instead of starting a full handshake. A session keeps its original
+ * certificate, so once that expires or its CA is removed, a client would keep failing even with a renewed certificate.
+ *
+ * <p>Sessions with a client certificate are therefore invalidated during the handshake. That is impossible in TLS 1.2,
+ * whose sessions last until the next periodic call of {@link #endSessions}.
  *
  * <p>Thread-safe.
  */
@@ -82,9 +84,9 @@ final class CurrentTrust extends X509ExtendedTrustManager implements ResumableX5
         if (session.getProtocol().equals("TLSv1.3")) {
             session.invalidate();
         } else {
-            // A TLS 1.2 session cannot be invalidated mid-handshake: the server has announced a session ticket, and
-            // would fail to send it. Storing any value in the session makes the JDK send an empty ticket and keep the
-            // session in the server's cache, where it can be invalidated later.
+            // The session must not be resumed once its certificate is outdated. But invalidating it now would break the
+            // TLS 1.2 handshake, in which the server has promised a session ticket. So store a dummy value: the JDK
+            // then sends an empty ticket and caches the session on the server, where endSessions() can invalidate it.
             session.putValue(CurrentTrust.class.getName(), true);
             resumable.add(session);
         }
@@ -106,7 +108,10 @@ final class CurrentTrust extends X509ExtendedTrustManager implements ResumableX5
         current.checkServerTrusted(chain, ANY_AUTH_TYPE);
     }
 
-    /** Invalidates cached sessions with client certificates, to force full handshakes. Open connections stay open. */
+    /**
+     * Invalidates cached TLS 1.2 sessions with client certificates, so that a reconnecting client presents its current
+     * certificate instead of resuming with an outdated one. Called every five seconds. Open connections stay open.
+     */
     void endSessions() {
         resumable.removeIf(session -> {
             boolean isCached = session.getSessionContext() != null;

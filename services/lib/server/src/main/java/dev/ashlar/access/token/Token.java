@@ -6,14 +6,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The identity and the permissions of a caller. Does not contain the token's secret. Immutable.
+ * The identity and the permissions of a caller. Each permission is a grant, such as read access to a key prefix. Does
+ * not contain the token's secret. Immutable.
  *
  * <ol>
- *   <li>An administrator may make every client call. A peer may also make the cluster's internal calls.
+ *   <li>An administrator may make every client call. A peer (a store or coordinator) may also make the cluster's
+ *       internal calls.
  *   <li>Write access to a prefix includes read access.
  *   <li>A range is permitted if a single grant covers all of it: its prefix must begin with the grant's prefix.
- *   <li>A grant for a keyspace applies only there: see {@link #in}. Grants without a keyspace also apply to the
- *       keyspace {@value #DEFAULT}.
+ *   <li>A grant for a keyspace applies only there: see {@link #in}. Grants that name no keyspace apply in the keyspace
+ *       {@value #DEFAULT}, or in all keyspaces for an administrator.
  * </ol>
  *
  * @param name identifies the token in logs; not secret
@@ -37,8 +39,8 @@ public record Token(String name, List<Grant> grants, Map<String, List<Grant>> ke
     public Token in(String keyspace) {
         List<Grant> general = keyspace.equals(DEFAULT) || isAdmin() ? grants : List.of();
         List<Grant> own = keyspaces.getOrDefault(keyspace, List.of());
-        // Usually one of the two lists is empty, so skip Stream.concat. This method runs twice per request, and the
-        // stream would make a request 3 % more expensive.
+        // Usually a token has either general grants or grants for this keyspace, not both, so skip Stream.concat. This
+        // method runs twice per request, and the stream would make a request 3 % more expensive.
         if (general.isEmpty() || own.isEmpty()) {
             return new Token(name, own.isEmpty() ? general : own);
         }

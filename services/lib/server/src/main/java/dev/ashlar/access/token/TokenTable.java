@@ -78,15 +78,18 @@ public final class TokenTable {
     }
 
     /**
-     * Whether {@code proof} is the SHA-256, in hex, of a valid peer token: a secret with which stores and coordinators
-     * authenticate to each other.
+     * Whether {@code proof}, which a store or coordinator sends in the Raft handshake, is the SHA-256 in hex of a valid
+     * peer token. Only the hash is sent, so that an eavesdropper gains no bearer token for the HTTP API.
      */
     public boolean isPeerProof(String proof) {
         return proof.matches("[0-9a-f]{64}")
                 && find(HexFormat.of().parseHex(proof)).filter(Token::isPeer).isPresent();
     }
 
-    /** Returns the hash of a token in hex. It proves knowledge of the token, but cannot be used as a bearer token. */
+    /**
+     * Returns the SHA-256 of a token in hex. The Raft handshake accepts this hash of the peer token as a credential;
+     * the HTTP API accepts only the token itself.
+     */
     public static String proof(String token) {
         return HexFormat.of().formatHex(sha256(token));
     }
@@ -111,7 +114,7 @@ public final class TokenTable {
         return byName.getOrDefault(name, Token.NOBODY);
     }
 
-    /** All tokens except those of the cluster's processes. */
+    /** Returns the clients' tokens: all except those with which stores and coordinators authenticate to each other. */
     public List<Token> ofClients() {
         return buckets.values().stream()
                 .flatMap(Arrays::stream)

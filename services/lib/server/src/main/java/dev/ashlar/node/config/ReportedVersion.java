@@ -13,7 +13,11 @@ public final class ReportedVersion {
 
     private ReportedVersion() {}
 
-    /** Returns the version from {@code setting}, the value of {@code ASHLAR_VERSION}, or else that of the build. */
+    /**
+     * Returns the version or image tag in {@code setting}, or the build's version if the setting has none.
+     *
+     * @param setting the value of {@code ASHLAR_VERSION}
+     */
     public static String of(Optional<String> setting) {
         return setting.map(ReportedVersion::tag)
                 .filter(tag -> !tag.isEmpty())
@@ -29,7 +33,7 @@ public final class ReportedVersion {
     public static String tag(String reference) {
         String[] nameAndDigest = reference.strip().split("@", 2);
         String name = nameAndDigest[0];
-        // A colon before the last slash belongs to the port of a registry.
+        // The image's tag follows a colon after the last slash. An earlier colon marks a port: host:5000/ashlar:1.2.0.
         int colon = name.indexOf(':', name.lastIndexOf('/') + 1);
         if (colon >= 0) {
             return cut(name.substring(colon + 1), Limits.IDENTITY_CHARS_MAX);

@@ -4,20 +4,27 @@ import java.util.Set;
 
 /**
  * Stubs for the obsolete commands {@code gate}, {@code watch} and {@code verify}, which older manifests run as
- * Kubernetes Jobs during an Argo CD sync. They succeed without doing anything, since each process delays its own
- * shutdown until that is safe ({@link dev.ashlar.node.stop.SafeStop}).
+ * Kubernetes Jobs during an Argo CD sync to check that a rollout is safe. They succeed without doing anything: the
+ * checks are unnecessary, since each process delays its own shutdown until that is safe
+ * ({@link dev.ashlar.node.stop.SafeStop}).
  */
 public final class RetiredJobs {
     private static final Set<String> COMMANDS = Set.of("gate", "watch", "verify");
 
     private RetiredJobs() {}
 
-    /** Whether the command line starts with one of the retired commands. */
+    /**
+     * Whether the first argument is {@code gate}, {@code watch} or {@code verify}: obsolete commands for which
+     * {@link #run} only prints a notice.
+     */
     public static boolean isAsked(String... args) {
         return args.length > 0 && COMMANDS.contains(args[0]);
     }
 
-    /** Prints that the command is obsolete, and returns the exit code 0. */
+    /**
+     * Prints that {@code gate}, {@code watch} or {@code verify} has nothing to do, since pods wait by themselves until
+     * they can stop safely. Returns exit code 0, so that the Jobs of older manifests do not fail an Argo CD sync.
+     */
     public static int run(String... args) {
         System.out.println(String.join(" ", args) + ": nothing to do. Pods wait by themselves until they may stop;"
                 + " remove these Jobs from the manifests");

@@ -50,10 +50,12 @@ public final class OwnStatefulSet {
     /**
      * Returns the desired number of replicas of a StatefulSet; empty outside Kubernetes.
      *
-     * <p>Returns 0 if the set or its namespace is being deleted, or if the set {@linkplain #isReplaced was replaced}.
-     * While a namespace is deleted, some Kubernetes versions remove Roles before pods, so losing the permission to read
-     * the set also counts as deletion. Other versions remove the pods first and leave the set unmarked, so the
-     * namespace is checked too.
+     * <p>Returns 0 if the set or its namespace is being deleted, or if the set
+     * {@linkplain #isReplaced was deleted and recreated}.
+     *
+     * <p>Kubernetes versions delete a namespace's objects in different orders. If RBAC Roles go first, this pod loses
+     * the permission to read the set, so that loss counts as deletion. If pods go first, the set has no
+     * {@code deletionTimestamp} yet, so that of the namespace is checked too.
      *
      * @param set the name of the StatefulSet
      * @throws IOException if the API server does not return the number; the message says why
@@ -99,8 +101,9 @@ public final class OwnStatefulSet {
      * Whether this pod's StatefulSet was deleted and recreated under the same name, as by a forced Argo CD sync. False
      * outside Kubernetes, and when the set cannot be read.
      *
-     * <p>If so, this pod must shut down without waiting for stopped peers to restart, which could deadlock: the new set
-     * creates no pod while the old pod with ordinal 0 exists, and does not notice when an old pod exits.
+     * <p>A terminating pod normally protects the quorum by waiting for stopped peers to restart. A pod of a replaced
+     * set must not wait, since they may never restart: the new set creates pod 0 first, and fails while the old pod 0
+     * exists. Each failure also doubles its retry delay, which an old pod's exit does not cut short.
      */
     public boolean isReplaced(String set) throws InterruptedException {
         if (!KubernetesApi.isAvailable(environment, account)) {
@@ -117,8 +120,9 @@ public final class OwnStatefulSet {
     }
 
     /**
-     * Whether a StatefulSet's status reports zero pods. A running pod that sees this belongs to a deleted set of the
-     * same name. It will not be adopted later, since Kubernetes adopts orphaned pods before it writes the status.
+     * Whether a StatefulSet's status reports zero pods. If so, the calling pod is left over from a deleted set of the
+     * same name. This conclusion is final: if the new set could adopt the pod, it would have done so before writing its
+     * status.
      */
     public static boolean ownsNoPod(JsonNode set) {
         return set.at("/status/observedGeneration").asLong() > 0
@@ -130,9 +134,9 @@ public final class OwnStatefulSet {
     }
 
     /**
-     * The target version and progress of the StatefulSet's rolling update, as last read from Kubernetes. The value is
-     * refreshed every ten seconds, and also when this store is told to stop, since that may mean that the update has
-     * reached its pod.
+     * The target image tag and the progress of the StatefulSet's rolling update, which this store reports to the
+     * coordinators. Read from Kubernetes every ten seconds, and again when this store is told to stop, so that the
+     * report includes an update that has just caused the stop.
      */
     public Optional<RolloutTarget> rollout() {
         return rollout;
@@ -169,8 +173,9 @@ public final class OwnStatefulSet {
     }
 
     /**
-     * Polls the StatefulSet until the process exits; returns at once outside Kubernetes. Logs a warning if the first
-     * read fails, since a pod that cannot read its set cannot tell a restart from a scale-in or a shutdown of all pods.
+     * Polls this pod's StatefulSet to keep {@link #rollout} current until the process exits; returns at once outside
+     * Kubernetes. Logs a warning if the first read fails, since the pod also needs the set when it stops: on a scale-in
+     * it must move its replicas away, and when all pods stop it must not wait for the others.
      */
     public void follow(String set) {
         try {
@@ -182,7 +187,10 @@ public final class OwnStatefulSet {
         }
     }
 
-    /** Reads the StatefulSet once. Returns false outside Kubernetes, which ends the polling. */
+    /**
+     * Reads this pod's StatefulSet to refresh {@link #rollout}. Returns false outside Kubernetes, where there is no
+     * point in calling again.
+     */
     private boolean poll(String set, boolean warns) throws InterruptedException {
         try {
             return replicas(set, false).isPresent();

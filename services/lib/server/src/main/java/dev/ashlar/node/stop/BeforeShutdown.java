@@ -12,7 +12,7 @@ import org.eclipse.microprofile.config.ConfigProvider;
 /**
  * Shutdown listener that runs the graceful stop of a store or coordinator before Quarkus closes the HTTP API. The
  * process thus keeps serving while it waits for permission to stop and transfers its Raft leaderships, so a planned
- * restart does not fail those requests (promise S6 in docs/architecture.md).
+ * restart does not fail client requests (promise S6 in docs/architecture.md).
  *
  * <p>Quarkus's shutdown hook waits for its listeners, but only extensions can register them. So this class registers
  * itself through Quarkus's {@code ShutdownRecorder}, as they do.

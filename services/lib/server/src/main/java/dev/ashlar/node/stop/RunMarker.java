@@ -24,8 +24,8 @@ public final class RunMarker {
     private final String crash;
 
     /**
-     * Reads any marker file that the previous process left in the data directory, and writes a new one. The caller must
-     * hold the directory's lock.
+     * Detects whether the previous process crashed, by reading the file {@code running}, which a clean shutdown
+     * deletes. Then writes that file for this process. The caller must hold the data directory's lock.
      */
     public RunMarker(Path directory, String version) {
         this.file = directory.resolve("running");
@@ -43,7 +43,7 @@ public final class RunMarker {
         return crash;
     }
 
-    /** Writes the reason for a fatal error to the marker file, so that the next start can report it. */
+    /** Saves the reason for a fatal error in the data directory, so that the next start can report it. */
     public void failed(String why) {
         write(process + " exited: " + why);
     }
@@ -60,7 +60,7 @@ public final class RunMarker {
     private static String read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             String text = new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8).trim();
-            // A full disk or a power cut can leave the file empty.
+            // An empty "running" file still means a crash: a full disk or a power cut can lose its text.
             return text.isEmpty() ? "the previous process was killed, crashed or lost power" : text;
         } catch (NoSuchFileException planned) {
             return "";

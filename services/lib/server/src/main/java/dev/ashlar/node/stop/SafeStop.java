@@ -34,14 +34,17 @@ public final class SafeStop {
 
     private final AtomicBoolean signalled = new AtomicBoolean();
 
-    /** Creates an instance with a signal handler, so that another SIGTERM ends the wait for permission to shut down. */
+    /**
+     * Creates an instance for a shutdown that has begun, usually on SIGTERM. Installs a signal handler, so that a
+     * second SIGTERM makes the shutdown proceed without the coordinators' permission.
+     */
     public static SafeStop hurriedBySignal() {
         SafeStop stop = new SafeStop();
         Signal.handle(new Signal("TERM"), again -> stop.endWait());
         return stop;
     }
 
-    /** Stops waiting for the permission to stop. Thread-safe. */
+    /** Makes {@link #await} return, so that the shutdown proceeds without the coordinators' permission. Thread-safe. */
     void endWait() {
         signalled.set(true);
     }
