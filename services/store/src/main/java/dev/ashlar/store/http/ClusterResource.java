@@ -91,8 +91,8 @@ public class ClusterResource {
                     @QueryParam("timeline")
                     String timeline,
             @Context HttpServerRequest request) {
-        // Parse the query here, since Quarkus would take the first of repeated parameters, and accept any text as a
-        // boolean.
+        // Parse the raw query instead of using the injected parameters: Quarkus silently takes the first of repeated
+        // parameters, and its boolean conversion never rejects invalid text.
         boolean withTimeline = QueryString.findFlag(request.query(), "timeline");
         boolean isLive = QueryString.findFlag(request.query(), "live");
         return withTimeline || isLive
@@ -128,8 +128,8 @@ public class ClusterResource {
                 .forEach(
                         (shard, damage) -> problems.add("shard " + shard + ": the replica here is damaged: " + damage));
         if (current && map.problems().isPresent()) {
-            // Include the coordinators' health messages, except "shard N has no leader". That message is computed
-            // below, using the more current state of this store's replicas.
+            // Add the problems that the coordinators report to this store's list, except "shard N has no leader". That
+            // is recomputed below, since a local replica learns of an election before the coordinators do.
             map.problems().orElse(List.of()).stream()
                     .filter(problem -> !problem.endsWith(NO_LEADER))
                     .forEach(problems::add);

@@ -20,7 +20,10 @@ final class Conditions {
     static final Conditions NONE = new Conditions(Optional.empty(), Optional.empty());
 
     private static final int DIGITS_MAX = 18;
-    /** A precondition that always fails, because it requires a revision so high that no key will ever have it. */
+    /**
+     * A precondition that always fails, for a write whose {@code If-Match} names no usable revision, such as
+     * {@code If-Match: "abc"}. It requires a revision so high that no key will ever have it.
+     */
     private static final Precondition NEVER = new Precondition.AtRevision(999_999_999_999_999_999L);
 
     private final Optional<Tags> match;
@@ -31,7 +34,10 @@ final class Conditions {
         this.noneMatch = noneMatch;
     }
 
-    /** The conditions of a request. Throws {@code invalid_argument} if a header is not a list of ETags. */
+    /**
+     * Parses a request's {@code If-Match} and {@code If-None-Match} headers. Throws {@code invalid_argument} if one is
+     * neither {@code *} nor a list of ETags.
+     */
     static Conditions of(HttpServerRequest request) {
         return of(Headers.list(request, HttpHeaders.IF_MATCH), Headers.list(request, HttpHeaders.IF_NONE_MATCH));
     }
@@ -80,8 +86,8 @@ final class Conditions {
 
     /**
      * Translates the conditional headers into the precondition of a write's Raft command. A command can check only one
-     * revision, so {@code If-Match: "5", "7"} becomes "the key is at revision 7". If the key turns out to be at
-     * revision 5, the caller retries with {@link #preconditionAt}.
+     * revision, so the highest is tried first: {@code If-Match: "5", "7"} becomes "the key is at revision 7". If the
+     * key turns out to be at revision 5, the caller retries with {@link #preconditionAt}.
      */
     Precondition precondition() {
         if (match.isEmpty()) {
@@ -98,8 +104,8 @@ final class Conditions {
     }
 
     /**
-     * The precondition for writing a key whose current revision is known; revision 0 means that the key does not exist.
-     * Empty if the request's headers forbid a write at that revision.
+     * Returns the precondition "the key is still at this revision" (for 0: "still absent"), which is checked when the
+     * write is applied. Empty if {@code If-Match} or {@code If-None-Match} forbids a write at that revision.
      */
     Optional<Precondition> preconditionAt(long revision) {
         return holdAt(revision)

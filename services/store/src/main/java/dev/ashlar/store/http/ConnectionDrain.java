@@ -5,13 +5,13 @@ import java.util.concurrent.locks.LockSupport;
 import jakarta.inject.Singleton;
 
 /**
- * Connection draining: moves clients to other stores before the API closes (S6).
+ * Connection draining: moves clients to other stores before this store shuts down.
  *
  * <ol>
- *   <li>Once the stop begins, every response has {@code Connection: close}. A keep-alive client then sends its next
- *       request to another store, and not into a connection that is being closed.
+ *   <li>Once shutdown begins, every response has {@code Connection: close}. A keep-alive client then reconnects, so a
+ *       load balancer can pick another store, and sends no request into a closing connection.
  *   <li>After transferring its Raft leaderships, the store serves requests until none has arrived for
- *       {@value #QUIET_MS} ms, or until a timeout. Load balancers learn of a stop a little later than the store.
+ *       {@value #QUIET_MS} ms, or until a timeout. Load balancers learn of a shutdown a little later than the store.
  *   <li>On Kubernetes the store also waits until the kubelet has found it not ready. If all pods of a Service are
  *       terminating, the Service keeps sending requests to any pod that is still marked ready.
  * </ol>
@@ -57,7 +57,10 @@ public class ConnectionDrain {
         draining = true;
     }
 
-    /** Records a readiness probe of the kubelet. Calls must not overlap. */
+    /**
+     * Records a readiness probe of the kubelet. Draining lasts until enough probes have failed for Kubernetes to stop
+     * routing requests to this pod. Calls must not overlap.
+     */
     public void probed() {
         probed(System.nanoTime());
     }
@@ -70,7 +73,10 @@ public class ConnectionDrain {
         }
     }
 
-    /** Blocks until requests have ceased, at most {@code timeoutMs}. */
+    /**
+     * Blocks until no new request has reached this store for {@value #QUIET_MS} ms and, on Kubernetes, the pod has had
+     * time to leave its Services. Waits at most {@code timeoutMs}.
+     */
     public void await(long timeoutMs) {
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         while (System.nanoTime() - endNanos < 0 && !isOver(System.nanoTime())) {

@@ -59,7 +59,7 @@ public final class JsonFields {
         }
     }
 
-    /** Parses a request body. {@code where} names the object in error messages. */
+    /** Parses a request body as a JSON object. {@code where} is its name in error messages, such as "the batch". */
     public static JsonFields parse(byte[] body, String where, Set<String> known) {
         try {
             JsonNode node = JSON.readTree(body);
@@ -114,7 +114,7 @@ public final class JsonFields {
                 }
             }
         } catch (IOException endsHere) {
-            // The JSON is truncated or invalid before its field "key", so there is no key to report.
+            // Parsing failed before the field "key" was read, so the client's error message will not name a key.
         }
         return "";
     }
@@ -167,7 +167,10 @@ public final class JsonFields {
                 .orElse(otherwise);
     }
 
-    /** A value, given either as base64 in the field {@code base64Name} or as text in the field {@code textName}. */
+    /**
+     * Decodes a key's value from either the base64 field {@code base64Name} or the text field {@code textName}. Throws
+     * {@code invalid_argument} unless exactly one of them is present.
+     */
     public byte[] bytes(String base64Name, String textName) {
         JsonNode base64 = node.get(base64Name);
         Optional<String> plain = textOrNothing(textName);
@@ -187,7 +190,10 @@ public final class JsonFields {
         }
     }
 
-    /** The objects of an array field with at most {@code max} elements. Empty if the field is missing. */
+    /**
+     * Returns the objects of an array field, or an empty list if the field is missing. Throws {@code invalid_argument}
+     * if there are more than {@code max}.
+     */
     public List<JsonFields> objects(String name, int max, Set<String> known) {
         JsonNode array = node.get(name);
         if (array == null) {
@@ -225,7 +231,7 @@ public final class JsonFields {
         return new ApiException(ErrorCode.INVALID_ARGUMENT, detail);
     }
 
-    /** The field {@code ttl} in milliseconds, or 0 if it is missing. */
+    /** Converts the duration in the field {@code ttl}, such as {@code "30s"}, to milliseconds; 0 if it is missing. */
     public long ttlMs() {
         return durationMs("ttl", Limits.TTL_MS_MIN, Limits.TTL_MS_MAX, 0);
     }

@@ -12,9 +12,10 @@ import dev.ashlar.store.kv.command.KeyspaceRef;
  * The set of keys that a request addresses: the keys of {@code /v1/kv}, or the keyspace named in the request's path.
  * {@link KeyScopes} determines it for each request.
  *
- * @param name name of the keyspace
+ * @param name name of the keyspace; {@code default} when the path names none
  * @param shards number of shards over which the keys are spread; 1 for a named keyspace, which lives in shard 0
- * @param backend serves etcd's API for the keyspace; empty when the path names no keyspace
+ * @param backend the keyspace's etcd API backend, which HTTP requests also use for leases and rate limits; empty when
+ *     the path names no keyspace
  */
 public record KeyScope(String name, KeyspaceRef keyspace, int shards, Optional<Backend> backend) {
     /** Returns the scope of a request whose URL names no keyspace: the keys under {@code /v1/kv}, in all shards. */
@@ -22,7 +23,10 @@ public record KeyScope(String name, KeyspaceRef keyspace, int shards, Optional<B
         return new KeyScope(Keyspaces.DEFAULT_NAME, KeyspaceRef.KEY_TABLE, shards, Optional.empty());
     }
 
-    /** Restricts a permission to the keyspace named in the request's path. For {@code /v1/kv}, returns it unchanged. */
+    /**
+     * Returns the permission that the request requires: "read key k" becomes "read key k in keyspace n" if the path
+     * names keyspace n. If the path names no keyspace, returns the permission unchanged.
+     */
     public Permission need(Permission permission) {
         return backend.isEmpty() ? permission : new Permission.InKeyspace(name, permission);
     }

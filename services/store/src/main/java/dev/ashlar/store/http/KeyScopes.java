@@ -42,8 +42,10 @@ import dev.ashlar.store.membership.ClusterMap;
  * <ol>
  *   <li>Refuse the request until the cluster's upgrade is finalized, since until then the leader may run an older
  *       release.
- *   <li>Find the keyspace. In a cluster with one shard, the keyspace {@code default} holds the keys of {@code /v1/kv}.
- *   <li>Admit the request within the keyspace's rate limit, concurrency limit and memory budget, as etcd's port does.
+ *   <li>Find the keyspace. In a cluster with one shard, {@code default} resolves to the same keys as {@code /v1/kv};
+ *       with several shards, it has its own keys like any other keyspace.
+ *   <li>Admit the request within the keyspace's rate limit, concurrency limit and memory budget, which also apply to
+ *       clients of the etcd API.
  * </ol>
  *
  * <p>Whether a quota, a running restore or etcd's authentication forbids the request is checked later, where the
@@ -51,7 +53,10 @@ import dev.ashlar.store.membership.ClusterMap;
  */
 @Singleton
 public class KeyScopes {
-    /** Handles a request to an endpoint that reads or writes keys. An exception becomes an error response. */
+    /**
+     * Callback that implements an endpoint, called once the request's keyspace is resolved. An exception becomes an
+     * error response.
+     */
     public interface Handler {
         void handle(RoutingContext routing, KeyScope scope);
     }
@@ -130,7 +135,8 @@ public class KeyScopes {
                 KeyTableStatus.FORMAT,
                 "the HTTP API reaches keyspaces once the upgrade is finalized. Nothing was changed; run `ashlar finalize`");
         // While the keyspaces declared in the configuration are still being created, a missing keyspace gets a
-        // retryable error. Read this flag first: a keyspace may be created just after the lookup has missed it.
+        // retryable error. Call awaitsKeyspaces() before the lookup: otherwise creation could finish between the two,
+        // and the client would get a permanent error for a keyspace that now exists.
         boolean mayBeCreated = start.awaitsKeyspaces();
         Future<KeyspaceDirectory.Entry> found = directory.find(named.get().keyspace());
         boolean waits = !found.isComplete();
@@ -163,9 +169,9 @@ public class KeyScopes {
     }
 
     /**
-     * Wraps a keyspace's numeric ID for use in reads and Raft commands. Call this only for a request that has passed
-     * the access filter: if authentication is on, the result also states that the client is authenticated. For the keys
-     * of {@code /v1/kv}, use {@code KeyspaceRef.KEY_TABLE} instead.
+     * Returns the {@link KeyspaceRef} for a keyspace's numeric ID. Call this only after the access filter has accepted
+     * the request: with token authentication on, the result tells the replica to skip etcd's login check. The keys of
+     * {@code /v1/kv} have no keyspace ID; use {@code KeyspaceRef.KEY_TABLE} for them.
      */
     public KeyspaceRef reference(int number) {
         return new KeyspaceRef(number, access.isOn());

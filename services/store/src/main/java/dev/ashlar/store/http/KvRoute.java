@@ -199,7 +199,7 @@ public class KvRoute {
 
     /** Extracts and percent-decodes the key of a URL path. Throws an {@link ApiException} if the key is invalid. */
     static String key(String path) {
-        // Percent-encoding takes at most three characters for each byte of the key.
+        // Reject an overlong key before decoding it: percent-encoding takes at most three characters per byte.
         if (path.length() - PREFIX.length() > 3 * Limits.KEY_BYTES_MAX) {
             throw new ApiException(ErrorCode.KEY_TOO_LONG, "the key has more than " + Limits.KEY_BYTES_MAX + " bytes");
         }

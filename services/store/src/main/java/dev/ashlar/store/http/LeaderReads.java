@@ -19,10 +19,16 @@ import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.replica.Replica;
 
-/** Linearizable reads of a shard's locks and history. The leader serves them, whichever store the client calls. */
+/**
+ * Linearizable reads of a lock's holder or of the change history of keys. The shard's leader serves them, whichever
+ * store the client calls.
+ */
 @Singleton
 public class LeaderReads {
-    /** A read that returns JSON, or empty if nothing was found. Runs on the event loop of the request. */
+    /**
+     * Callback that looks up data, such as a lock's holder, in the leader's replica. Returns the JSON response body; an
+     * empty result becomes a 404. Runs on the event loop of the request.
+     */
     public interface Query {
         Optional<String> run(Replica replica) throws IOException;
     }

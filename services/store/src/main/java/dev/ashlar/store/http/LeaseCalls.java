@@ -44,9 +44,11 @@ final class LeaseCalls {
     private final Caller caller;
 
     /**
-     * Prepares the etcd lease calls of one HTTP request. Throws {@code invalid_argument} for the keys of
-     * {@code /v1/kv}, which cannot get leases over HTTP. A put with a lease runs as an etcd transaction, which could
-     * not check {@code If-Match} for these keys: their ETags come from a different counter than etcd's revisions.
+     * Captures the keyspace and credentials of an HTTP request that uses leases.
+     *
+     * <p>Throws {@code invalid_argument} for the keys served at {@code /v1/kv}, as opposed to those of a separate
+     * keyspace. Their ETags are not etcd revisions, so a put with a lease, which runs as an etcd transaction, could not
+     * check {@code If-Match}.
      */
     LeaseCalls(HttpServerRequest request, KeyScope scope) {
         if (scope.keyspace().isKeyTable()) {
@@ -59,8 +61,8 @@ final class LeaseCalls {
         this.backend = scope.backend().orElseThrow();
         Promise<Void> gone = Promise.promise();
         ConnectionMemory.of(request).atEnd(gone::tryComplete);
-        // If Ashlar's token authentication is off, drop the bearer token. It would be taken for the token of an etcd
-        // user, and the HTTP API does not support etcd's users.
+        // Lease calls run through the etcd API backend. If Ashlar's token authentication is off, that backend treats
+        // any token as an etcd user's login. The HTTP API does not support etcd's users, so drop the token.
         String token = backend.asksForTokens() ? Actor.bearerToken(request) : "";
         this.caller = new Caller(token, "", "", "", System.currentTimeMillis(), gone.future());
     }
@@ -90,7 +92,10 @@ final class LeaseCalls {
                 "the keyspace has no such lease: it has expired, was revoked, or never existed. Nothing was changed");
     }
 
-    /** Sends an etcd request to the leader. {@code served} receives the response, or {@code refused} the error. */
+    /**
+     * Sends the etcd equivalent of an HTTP lease operation, such as LeaseGrant, to the leader of the keyspace's shard.
+     * {@code served} receives the response, or {@code refused} the error.
+     */
     <R> void send(
             Method method, Message request, Parser<R> parser, Consumer<R> served, Consumer<ApiException> refused) {
         Future.succeededFuture()
@@ -102,7 +107,8 @@ final class LeaseCalls {
     private Future<ByteString> admitAndSend(Method method, Message request) {
         backend.permit(caller, request);
         Checks.check(request);
-        // Apply admission control to lease renewals only. KeyScopes skips renewals, and has admitted all other calls.
+        // Lease renewals are admitted here, separately from the keyspace's ordinary request limits. All other calls
+        // have already passed admission control during routing (KeyScopes.admit).
         Runnable end = method == Method.LEASE_KEEP_ALIVE ? backend.load().keepAlive() : () -> {};
         return backend.ask(method, request, caller).onComplete(done -> end.run());
     }
@@ -141,8 +147,8 @@ final class LeaseCalls {
                         ErrorCode.VALUE_TOO_LARGE,
                         "the value is too large for a put with a lease. Nothing was changed");
             case NO_SPACE -> noSpace(request);
-            // NOT_FINALIZED means that the leader does not know yet that the cluster's upgrade is complete. This store
-            // already knows, so the error is temporary and the client may retry.
+            // NOT_FINALIZED: the leader does not know yet that the cluster upgrade that enables this call is finalized.
+            // This store verified that before accepting the request, so the error is temporary and retryable.
             case NO_LEADER, NOT_FINALIZED -> Failure.expired(Replicas.KEYSPACES).httpError();
             case TIMEOUT ->
                 method == Method.LEASE_TIME_TO_LIVE

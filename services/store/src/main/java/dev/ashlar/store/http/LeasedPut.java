@@ -29,7 +29,8 @@ import dev.ashlar.store.kv.command.Precondition;
 record LeasedPut(LeaseCalls calls, long lease) {
     /**
      * Parses the lease ID of a put. Throws an {@link ApiException} if the ID is invalid, or if the put cannot have a
-     * lease: leases are not supported together with an idempotency key, or for the keys of {@code /v1/kv}.
+     * lease: the put must have no idempotency key, and must address a keyspace ({@code /v1/keyspaces/{name}}) that does
+     * not share its keys with {@code /v1/kv}.
      */
     static LeasedPut of(HttpServerRequest request, KeyScope scope, String id) {
         LeaseCalls calls = new LeaseCalls(request, scope);
@@ -52,8 +53,9 @@ record LeasedPut(LeaseCalls calls, long lease) {
     }
 
     /**
-     * Builds the etcd transaction for a put. Its success and failure branches both read the key first, so that the HTTP
-     * response can say whether the key existed, or which revision failed the precondition.
+     * Builds the etcd transaction for a put with a lease, since the HTTP API's own Raft commands cannot carry a lease.
+     * The success and failure branches both read the key first, so that the HTTP response can say whether the key
+     * existed, or which revision failed the precondition.
      */
     private TxnRequest transaction(KvCommand.Put put) {
         ByteString key = ByteString.copyFromUtf8(put.key());

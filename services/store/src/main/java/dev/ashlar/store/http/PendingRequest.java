@@ -42,7 +42,7 @@ final class PendingRequest extends Deadlines.Entry {
     private final String key;
     private final int shard;
     private Optional<WaitingRead> waiting = Optional.empty();
-    /** Memory reserved for a large response. */
+    /** Reservation in the memory budget for a large response. Released once the request responds or is suspended. */
     private Optional<Reservation> memory = Optional.empty();
 
     private boolean responded;
@@ -108,7 +108,10 @@ final class PendingRequest extends Deadlines.Entry {
         return responded || response.closed();
     }
 
-    /** A new attempt of the same request, for a long poll that reads again. */
+    /**
+     * Returns a copy of this request that has not responded yet. A long poll needs a copy for each read of its key,
+     * since withholding a response uses up an instance.
+     */
     PendingRequest again() {
         return new PendingRequest(request, context, keyspace, key, shard);
     }
@@ -118,8 +121,8 @@ final class PendingRequest extends Deadlines.Entry {
     }
 
     /**
-     * Suspends a long poll if the given HTTP status (304 or 404) would only tell the client that the key is unchanged,
-     * and returns whether it did. This object then sends no response; the poll's next read uses a new instance.
+     * Suspends a long poll until its key changes or its wait times out, if the status means "still unchanged" (304) or
+     * "still missing" (404). Returns true if suspended; the response is then left to a copy made by {@link #again}.
      */
     boolean parks(int status) {
         if (responded || waiting.isEmpty() || !waiting.get().parks(status)) {
@@ -168,7 +171,10 @@ final class PendingRequest extends Deadlines.Entry {
         return !response.closed() && !response.ended();
     }
 
-    /** Sets the status, and the headers that name the shard, the serving store and the revision. */
+    /**
+     * Sets the HTTP response's status, and its headers for the shard, the serving store and the revision. That is a
+     * write's own revision, or for a read the current revision of the shard or keyspace; omitted if negative.
+     */
     HttpServerResponse head(int status, CharSequence servedBy, long revision) {
         response.setStatusCode(status);
         response.headers().set(Headers.SHARD, Integer.toString(shard)).set(Headers.SERVED_BY, servedBy);
@@ -192,7 +198,10 @@ final class PendingRequest extends Deadlines.Entry {
         response.end();
     }
 
-    /** Executes a request at the leader. A request that another store has forwarded is never forwarded again. */
+    /**
+     * Executes a request locally if this store can serve it, and otherwise forwards it to the shard's leader. A request
+     * that another store has already forwarded fails with {@code no_leader} instead of being forwarded again.
+     */
     <Q, R> void send(LeaderClient leader, Protocol<Q, R> protocol, Q request, Consumer<Result.Served<R>> served) {
         boolean isForwarded = isForwarded();
         Future<Result<R>> result = isForwarded

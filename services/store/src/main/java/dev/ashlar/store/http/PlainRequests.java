@@ -130,8 +130,9 @@ class PlainRequests implements Shortcut.FastPath {
     }
 
     /**
-     * A fast-path read of one key, which counts towards the concurrency limit until it ends. It ends exactly once: by
-     * sending the response, or by handing the request to the regular Vert.x router.
+     * A GET of one key that bypasses the Vert.x router. It counts towards the store's limit on concurrent HTTP requests
+     * until it ends, exactly once: by responding with the value, or by falling back to the router, for example because
+     * the key is missing or has a TTL.
      */
     private final class Get {
         private final Channel channel;
@@ -169,8 +170,9 @@ class PlainRequests implements Shortcut.FastPath {
             private boolean isOver;
 
             /**
-             * Ends the wait for the Raft read index, and runs {@code next} on the connection's event loop. Only the
-             * first call has an effect. May be called from any thread.
+             * Ends the wait for the Raft read index, and runs {@code next} on the connection's event loop: the read on
+             * success, or the fallback to the router on failure or timeout. These can race, so only the first call has
+             * an effect. May be called from any thread.
              */
             void end(Runnable next) {
                 channel.eventLoop().execute(() -> {

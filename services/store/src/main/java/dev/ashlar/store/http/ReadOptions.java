@@ -10,9 +10,12 @@ import dev.ashlar.common.query.QueryString;
 /**
  * The consistency, conditions and long-poll time of a read.
  *
- * @param maxStalenessMs maximum age of a stale read, in milliseconds; {@link Long#MAX_VALUE} for any age
+ * @param stale true for {@code consistency=stale}, false for a linearizable read
+ * @param maxStalenessMs how far the replica that serves a stale read may lag, in milliseconds; {@link Long#MAX_VALUE}
+ *     for no limit
  * @param conditions the headers {@code If-Match} and {@code If-None-Match}
- * @param waitMs how long to wait for a change, in milliseconds; 0 for no wait
+ * @param waitMs how long to wait for the key to be created, or to stop matching {@code If-None-Match}, in milliseconds;
+ *     0 for no wait
  */
 record ReadOptions(boolean stale, long maxStalenessMs, Conditions conditions, long waitMs) {
     /**

@@ -74,7 +74,8 @@ public class Reads {
     /**
      * The state of one read request.
      *
-     * @param isKey true for a read of a key, which a follower may serve; false for locks and history
+     * @param isKey true for a read of a key, which a follower may serve; false for a read of a lock's holder or of the
+     *     change history of keys, which only the leader serves
      */
     private record Read(PendingRequest exchange, ReadOptions options, Source source, boolean isKey) {
         int scope() {
@@ -82,13 +83,14 @@ public class Reads {
         }
     }
 
-    /** Reads the key of a request, and responds. Must be called on the event loop of the request. */
+    /** Responds with the stored value of the requested key. Must be called on the event loop of the request. */
     void read(PendingRequest exchange, ReadOptions options) {
         send(new Read(exchange, options, this::item, true));
     }
 
     /**
-     * Reads a shard's locks or history, which only the leader serves. Must be called on the event loop of the request.
+     * Reads the holder of a lock ({@code /v1/locks}) or the change history of keys. Forwards the request unless this
+     * store leads the shard. Must be called on the event loop of the request.
      */
     void read(PendingRequest exchange, ReadOptions options, Source source) {
         send(new Read(exchange, options, source, false));
@@ -101,9 +103,9 @@ public class Reads {
     }
 
     /**
-     * Tells the {@code LeaderClient} how to execute a read locally or forward it to the leader. A read is forwarded as
-     * a copy of the client's HTTP request and is never batched, since its response may be large. The result is the
-     * other store's response, or empty if this store served the read itself.
+     * Adapts reads to {@code LeaderClient}, which routes requests to a shard's leader. Each read is forwarded on its
+     * own, as a copy of the client's HTTP request, since its response may be large. The result is the other store's
+     * response to relay, or empty if this store served the read and responds to the client directly.
      */
     private final class ReadProtocol implements Protocol<Read, Optional<Forwarded.Answered>> {
         @Override
@@ -143,8 +145,9 @@ public class Reads {
     }
 
     /**
-     * Tries to serve a read from the local replica, and returns a future that says whether it did. Returns empty if
-     * this store has no replica that is eligible to serve the read.
+     * Tries to serve a read from the local replica. Returns empty if no attempt is possible, for example without a
+     * replica of the shard. Otherwise the future says whether the attempt served the read: it is false if, for example,
+     * the read index request fails, or a follower finds that the key has a TTL.
      */
     private Optional<Future<Boolean>> serveHere(Read read) {
         Replica replica = replicas.of(read.exchange().shard());
@@ -170,9 +173,9 @@ public class Reads {
     }
 
     /**
-     * Whether this replica is the leader, and its staleness is below three heartbeat intervals. Even a healthy leader
-     * can exceed a small {@code max_staleness} while it waits for the next heartbeat to be acknowledged, so the caller
-     * serves such a read as a linearizable one instead of refusing it.
+     * Whether this replica is a leader that was known to be up to date less than three heartbeat intervals ago. That
+     * age is normal while heartbeats await acknowledgement. If it exceeds a read's {@code max_staleness}, the caller
+     * therefore makes the read linearizable instead of refusing it.
      */
     private boolean isBetweenHeartbeats(Replica replica, long ageMs) {
         return replica.leads() && ageMs < 3 * heartbeatMs;
@@ -309,8 +312,8 @@ public class Reads {
     }
 
     /**
-     * Returns a key's remaining TTL in milliseconds. Expiry is measured on a clock that the shard's leader keeps, so a
-     * follower uses the timestamp of its last applied log entry as the current time.
+     * Returns a key's remaining TTL in milliseconds. Keys expire by the leader's clock. A follower knows that clock
+     * only from the timestamp of its last applied log entry, so it may overestimate the TTL.
      */
     private static long leftMs(Item item, Replica replica) {
         long nowMs = replica.leads() ? replica.nowMs() : replica.kv().timeMs();

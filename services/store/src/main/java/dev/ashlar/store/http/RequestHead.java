@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The parts of an HTTP/1.1 request head that the {@link Shortcut} needs. The parser accepts only the strictest syntax,
- * so that it cannot disagree with another parser about where a request ends.
+ * The parts of an HTTP/1.1 request line and headers that {@link Shortcut} needs to serve simple GETs without Netty's
+ * HTTP decoder. The parser accepts only the strictest syntax, so that it cannot disagree with another parser about
+ * where a request ends.
  *
  * @param bytes length of the head, including its empty line
  * @param authorization value of the {@code Authorization} header
- * @param isPlain whether the request has one {@code Host}, and no header that could change the response
+ * @param isPlain whether the headers allow bypassing the decoder: one valid {@code Host}, at most one
+ *     {@code Authorization}, and otherwise only {@code Content-Length}, {@code Connection} and {@link #IGNORED} ones
  */
 record RequestHead(
         String method, String target, int bytes, int bodyBytes, Optional<String> authorization, boolean isPlain) {
@@ -20,8 +22,8 @@ record RequestHead(
     private static final int LENGTH_DIGITS_MAX = 9;
 
     /**
-     * Headers of clients, proxies and tracers that never change the response to a GET. A name that ends with a hyphen
-     * is a prefix.
+     * Headers of clients, proxies and tracers that never change the response to a GET. A request may have these and
+     * still bypass Netty's HTTP decoder; an unknown header rules that out. A name that ends with a hyphen is a prefix.
      */
     private static final List<String> IGNORED = List.of(
             "user-agent",
@@ -44,13 +46,13 @@ record RequestHead(
             "uber-trace-id",
             "x-amzn-trace-id");
 
-    /** The result of parsing the first bytes of a request. */
+    /** The parsed request line and headers, or the reason why the bytes received so far could not be parsed. */
     sealed interface Parsed {}
 
     record Whole(RequestHead head) implements Parsed {}
 
     enum NoHead implements Parsed {
-        /** The head has not arrived completely. */
+        /** More bytes are needed: the empty line that ends the HTTP headers has not arrived yet. */
         INCOMPLETE,
         /**
          * The request is malformed, too long for this parser, or uses a feature such as chunked encoding or

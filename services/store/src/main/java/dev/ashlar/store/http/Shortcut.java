@@ -16,14 +16,15 @@ import io.netty.handler.timeout.IdleStateHandler;
 
 /**
  * Netty handler before the HTTP decoder that offers simple requests without a body to the fast path,
- * {@link PlainRequests}. The decoder, the server and the router cost more than a read itself (ADR 016).
+ * {@link PlainRequests}. HTTP decoding and Vert.x's request handling and routing cost more than a read itself (ADR
+ * 016).
  *
  * <ol>
  *   <li>The handler finds the end of each request. A request that the fast path does not serve reaches the decoder
  *       unchanged.
  *   <li>It offers a request only while no other request is in flight, so responses keep their order.
- *   <li>It removes itself from the connection at an {@linkplain RequestHead.NoHead#UNUSUAL unusual} request, and when
- *       the client pipelines requests.
+ *   <li>It removes itself from the connection at an {@linkplain RequestHead.NoHead#UNUSUAL unusual} request, such as a
+ *       malformed or chunked one, and when the client pipelines requests.
  * </ol>
  *
  * <p>Confined to the event loop of its connection.
@@ -35,19 +36,22 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
     private static final String ENCODER = "httpEncoder";
     private static final String IDLE = "idle";
 
-    /** Serves simple requests directly, bypassing Netty's HTTP decoder and the Vert.x router. */
+    /** Serves GETs of one key without a query or conditions, bypassing Netty's HTTP decoder and the Vert.x router. */
     interface FastPath {
-        /** Whether the fast path may be able to serve a request, so that {@link #take} should be called. */
+        /**
+         * Whether a request's method and URL make it a candidate for being served without the HTTP decoder and router.
+         * If so, it is offered to {@link #take}.
+         */
         boolean wants(RequestHead head);
 
         /**
-         * Tries to serve a request on the fast path. Must call either {@code reply.respond} or {@code reply.fallBack}
-         * exactly once, on the event loop, and may do so asynchronously.
+         * Tries to serve a request without the HTTP decoder and router. Must either respond ({@code reply.respond}) or
+         * hand the request back to them ({@code reply.fallBack}): exactly once, on the event loop, now or later.
          */
         void take(Channel channel, RequestHead head, Reply reply);
     }
 
-    /** Receives the outcome of a request on the fast path. */
+    /** Completes a request that bypassed the HTTP decoder: sends its response, or hands it back to the decoder. */
     interface Reply {
         void respond(CharSequence head, byte[] body);
 
@@ -62,11 +66,14 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
     private final Runnable requestRead;
     private ChannelHandlerContext context;
     /**
-     * Received bytes that have not been passed to the HTTP decoder. They start at a request boundary, unless part of
-     * the current request is still to be passed on ({@link #bodyLeft} is above 0).
+     * Received bytes, buffered until it is known whether they go to Netty's HTTP decoder or bypass it. They begin a new
+     * request if {@link #bodyLeft} is 0, and otherwise continue the request that the decoder is reading.
      */
     private ByteBuf unread = Unpooled.EMPTY_BUFFER;
-    /** Bytes of the present request that are still to be handed to the decoder. */
+    /**
+     * Number of bytes left in a request that is being passed through to Netty's HTTP decoder. Counted to find where the
+     * next request starts.
+     */
     private long bodyLeft;
 
     private boolean isTaken;
@@ -111,9 +118,9 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Prepares the Netty pipeline for the fast path: adds a handler that detects the end of each response, and moves
-     * the idle timeout ahead of this handler so that it sees fast-path traffic. Returns false if the pipeline lacks the
-     * HTTP/1.1 codec.
+     * Prepares the Netty pipeline, or returns false if it lacks the HTTP/1.1 codec. Adds a {@link ResponseEndDetector},
+     * which keeps responses in order. Moves the idle timeout ahead of this {@code Shortcut}, so that requests that
+     * bypass the codec also reset the timeout.
      */
     private boolean begin(ChannelHandlerContext own) {
         ChannelPipeline pipeline = own.pipeline();
@@ -201,7 +208,10 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
         own.fireChannelInactive();
     }
 
-    /** A request that the fast path is serving. Keeps the raw bytes for a fallback to the decoder. */
+    /**
+     * A request in flight that has bypassed Netty's HTTP decoder. Keeps the raw bytes to replay them to the decoder if
+     * the request needs regular handling after all, for example because its key is missing.
+     */
     private final class Taken implements Reply {
         private final byte[] request;
 
@@ -248,7 +258,10 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Detects the end of each response that the router sends, after which the fast path may serve requests again. */
+    /**
+     * Detects the end of each response that the Vert.x router sends. Until then no request may bypass the router, since
+     * HTTP/1.1 responses must be sent in request order.
+     */
     private final class ResponseEndDetector extends ChannelOutboundHandlerAdapter {
         @Override
         public void write(ChannelHandlerContext own, Object message, ChannelPromise promise) {

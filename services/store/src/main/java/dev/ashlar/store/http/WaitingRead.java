@@ -7,9 +7,10 @@ import io.vertx.core.Vertx;
  *
  * <ol>
  *   <li>Subscribe to the key before reading it, so that no later change is missed.
- *   <li>Withhold ("park") a response that tells the client nothing new: a 304, or a 404 without {@code If-None-Match}.
- *   <li>Read again after each change, and once more at the timeout. Each read has the requested consistency, and the
- *       last one gives the response.
+ *   <li>Withhold ("park") a response that tells the client nothing new: a 304, or a 404 without {@code If-None-Match}
+ *       (the client has no ETag, so it is waiting for the key to be created).
+ *   <li>Read again after each change, and once more at the timeout. Respond as soon as a read finds something new, or
+ *       else at the timeout. Each read has the requested consistency.
  * </ol>
  *
  * <p>Runs on the event loop of the request.
@@ -53,8 +54,9 @@ final class WaitingRead {
     /**
      * Starts a long poll.
      *
-     * @param once reads the key for the first time, under the deadline that the caller has already set
-     * @param reader reads the key again after each change, and when the wait times out
+     * @param once reads the key for the first time, under the ordinary request timeout, which is already running
+     * @param reader reads the key again after each change, and when the wait times out; unlike {@code once}, it must
+     *     start a new request timeout and check the client's token again
      */
     static void start(
             Vertx vertx, Changes changes, PendingRequest first, ReadOptions options, Reader once, Reader reader) {
@@ -62,8 +64,8 @@ final class WaitingRead {
         first.waits(waiting);
         waiting.stopListening = changes.listen(() -> once.read(first), waiting::changed, waiting::timeIsOver);
         waiting.timer = vertx.setTimer(options.waitMs(), over -> waiting.timeIsOver());
-        // End the long poll if the client disconnects; PendingRequest.claim ends it when a response is sent. A response
-        // endHandler would cover both cases, but Vert.x allows only one per response, and admission control uses it.
+        // End the long poll if the client disconnects. (After a response, PendingRequest ends the poll.) Use
+        // closeHandler because Vert.x allows only one endHandler per response, and admission control uses that.
         first.request().response().closeHandler(gone -> waiting.close());
     }
 
@@ -106,7 +108,7 @@ final class WaitingRead {
         }
     }
 
-    /** Ends the poll, after a response or a disconnect. */
+    /** Cancels the long poll's timer and its subscription to the key, after a response or a client disconnect. */
     void close() {
         vertx.cancelTimer(timer);
         stopListening.run();
