@@ -53,7 +53,10 @@ public final class ShortRequests {
         return call.inKeyspace() != InKeyspace.ONLY && isShort(call.admission(), method, query, contentType);
     }
 
-    /** Whether the query asks for a long poll, that is, its parameter {@code wait} is a duration above zero. */
+    /**
+     * Whether the query asks for a long poll, that is, its parameter {@code wait} is a duration above zero. The
+     * parameter must be decoded as the route decodes it.
+     */
     private static boolean waits(String query) {
         // Fast path: skip parsing unless the query contains the text "wait", or a '%' that might encode it (%77ait).
         if (query == null || (query.indexOf('%') < 0 && !query.contains("wait"))) {

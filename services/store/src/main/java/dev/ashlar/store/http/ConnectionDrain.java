@@ -5,7 +5,7 @@ import java.util.concurrent.locks.LockSupport;
 import jakarta.inject.Singleton;
 
 /**
- * Connection draining: moves clients to other stores before this store shuts down.
+ * Connection draining: moves clients to other stores before this store shuts down (promise S6 in docs/architecture.md).
  *
  * <ol>
  *   <li>Once shutdown begins, every response has {@code Connection: close}. A keep-alive client then reconnects, so a

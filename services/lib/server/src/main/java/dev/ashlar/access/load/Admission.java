@@ -27,8 +27,8 @@ import dev.ashlar.common.memory.Resource;
  * overload, every request thus gets a response, and admitted requests are served in time.
  *
  * <p>An admitted request counts towards the limit until the {@link ConnectionMemory} of its HTTP/1.1 connection reports
- * that it has ended. This class also selects the {@link Account} that the request's memory is charged to. Runs on event
- * loops.
+ * that it has ended. A connection has one request in flight at a time. This class also selects the {@link Account} that
+ * the request's memory is charged to. Runs on event loops.
  */
 public final class Admission {
     /**

@@ -54,8 +54,8 @@ public final class Responses {
     }
 
     /**
-     * Returns the end of the error message for a peer that {@linkplain #isOfOtherCluster refused a request}, such as "
-     * belongs to another cluster". The caller puts the peer's address in front.
+     * Returns the end of the error message for a peer that {@linkplain #isOfOtherCluster refused a request}, such as
+     * " belongs to another cluster". The caller puts the peer's address in front.
      */
     public static String describeOtherCluster(MultiMap headers) {
         return headers.contains(ClusterHeader.SENDER)

@@ -21,7 +21,10 @@ public class FinalNewline implements WriterInterceptor {
         response.proceed();
     }
 
-    /** Output stream that appends a newline on close, unless the output is empty or already ends with one. */
+    /**
+     * Output stream that appends a newline on close, unless the output is empty or already ends with one, as a response
+     * relayed from another process does.
+     */
     private static final class Lines extends FilterOutputStream {
         private boolean isInLine;
 

@@ -18,7 +18,8 @@ import dev.ashlar.store.kv.command.KvResult;
  *   <li>A shard gets its parts in sequence, and each part begins where the previous one ended.
  *   <li>If the request has an idempotency key, each part gets its own, derived from the request's and from the part's
  *       start. So a repeated request gets the original result of each finished part, and deletes the rest. It does not
- *       delete data that was written to a shard after the first attempt reached that shard.
+ *       delete data that was written to a shard after the first attempt reached that shard (promise S4 in
+ *       docs/architecture.md).
  *   <li>If a shard fails, the others continue. The shard's error is the response only if no shard changed anything,
  *       because clients take such an error to mean that nothing was deleted. Otherwise the error is {@code timeout},
  *       and the request may be repeated. The exception is an idempotency key that another request already used: it

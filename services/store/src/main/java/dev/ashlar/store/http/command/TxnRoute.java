@@ -33,7 +33,7 @@ import dev.ashlar.store.kv.command.TxnOp;
  * <ol>
  *   <li>The body is parsed strictly. A transaction whose keys span several shards gets 409 {@code cross_shard}.
  *   <li>The shard's leader appends the transaction to the log, or serves a read-only transaction from its state. Both
- *       are linearizable, whichever store the client calls.
+ *       are linearizable, whichever store the client calls (promise S2 in docs/architecture.md).
  *   <li>The status is 200 whether or not the comparisons held; the body says which branch ran.
  * </ol>
  */
