@@ -162,7 +162,7 @@ public final class ImportSource implements AutoCloseable {
 
     /**
      * Treats input keys with a TTL as invalid, which fails the import unless {@code --skip} is given. Used for every
-     * keyspace other than {@code default}.
+     * keyspace other than {@code default}, since batch writes to those keyspaces do not support TTLs.
      */
     public void rejectTtls() {
         allowsTtl = false;

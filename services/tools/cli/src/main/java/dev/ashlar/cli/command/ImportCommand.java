@@ -34,8 +34,8 @@ import dev.ashlar.common.syntax.Syntax;
 public final class ImportCommand implements Command {
     private final Comparison comparison = new Comparison();
     /**
-     * Input keys that need no write: those that already have the imported value, with no TTL in the cluster or the
-     * input. An import with {@code --prune} skips them, so that watchers get no event. In a dry run with
+     * Input keys that need no write: those that already have the imported value and content type, with no TTL in the
+     * cluster or the input. An import with {@code --prune} skips them, so that watchers get no event. In a dry run with
      * {@code --if-absent}, every input key that already exists counts as unchanged.
      */
     private final Set<String> unchanged = new HashSet<>();

@@ -31,7 +31,10 @@ public final class WatchCommand implements Command {
     private String from;
     private boolean keysOnly;
     private long count;
-    /** Whether the message "watching PREFIX" has been printed. It appears once, when the watch is established. */
+    /**
+     * Whether the message "watching PREFIX" has been printed. It appears once, when the watch is established, and tells
+     * the user that no later change will be missed.
+     */
     private boolean announced;
 
     private Optional<ChangeHook> hook = Optional.empty();

@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 public final class DefaultEtcd {
     /**
      * Lowest version of the on-disk data format for which {@code ashlar dev} enables etcd's API by default. Older
-     * formats have no key table that both APIs share, so serving etcd's API would need a second copy of each value.
+     * formats have no key table that both APIs share, so etcd's API would store each value twice, or refuse every
+     * request.
      */
     private static final int FIRST_FORMAT = 4;
 

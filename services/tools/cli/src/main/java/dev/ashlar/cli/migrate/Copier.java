@@ -72,7 +72,8 @@ final class Copier implements AutoCloseable {
 
     /**
      * Whether a migration can resume from {@code position} in etcd's change history, which requires that etcd has not
-     * compacted the last fully copied revision.
+     * compacted the last fully copied revision. The migration needs both the later changes and the key versions that
+     * they replaced.
      */
     static boolean canContinue(Source source, Position position) throws InterruptedException {
         return !source.isCompacted(lastWhole(position));
