@@ -51,8 +51,8 @@ public final class BodyReader {
      */
     private static final int READ_AHEAD_BYTES = 128 << 10;
     /**
-     * A body up to this size usually arrives in one chunk, so no timer checks its upload speed. If only a part arrives,
-     * the stalled upload can still be aborted to free its memory.
+     * A body up to this size usually arrives in one chunk, so no timer checks its upload speed. If such an upload
+     * stalls partway, the memory budget still aborts it when other requests need its memory.
      */
     private static final int SMALL_BYTES = 16 << 10;
 
@@ -65,9 +65,9 @@ public final class BodyReader {
     private static final long PACE_MS = 500;
 
     /**
-     * An upload makes progress when it has grown by more than 1/512 of its size at the last progress: at 1 MiB, by 2
-     * KiB. After five seconds without progress, it can be aborted to free its memory. If every byte counted, a client
-     * could hold that memory by sending a trickle.
+     * An upload counts as stalled if the bytes received so far do not grow by more than 1/512 within five seconds: at 1
+     * MiB, by 2 KiB. A stalled upload can be aborted to free its memory. Without a minimum growth, a client could hold
+     * that memory by sending a byte every few seconds.
      */
     private static final int PROGRESS_DIVISOR = 512;
 
@@ -228,7 +228,7 @@ public final class BodyReader {
             if (length == 0) {
                 // A body of unknown length has outgrown its memory reservation. Release the reservation before waiting
                 // for a larger one, so that two uploads cannot block each other. Meanwhile, the bytes already received
-                // count against the separate budget for queued requests.
+                // count against an allowance that is set aside for requests waiting for a reservation.
                 memory.resize(0);
             }
             await((long) copies * (length == 0 ? bytesMax : length) - memory.amount(), rest -> {

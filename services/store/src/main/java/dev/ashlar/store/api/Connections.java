@@ -6,7 +6,7 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
 
-/** Operations on the connection of a request that Vert.x does not offer. */
+/** Operations that Vert.x lacks for HTTP connections: suspending the idle timeout, and closing without a flush. */
 public final class Connections {
     private Connections() {}
 

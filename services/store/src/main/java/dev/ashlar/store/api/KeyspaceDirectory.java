@@ -16,9 +16,10 @@ public interface KeyspaceDirectory {
     record Entry(int number, Backend backend) {}
 
     /**
-     * Finds a keyspace by name, and asks the leader of shard 0 if this store does not know the name. Must be called on
-     * an event loop, and completes on the same one. Fails with an {@link dev.ashlar.common.error.ApiException} if the
-     * name is invalid, the keyspace does not exist, or the leader cannot be reached.
+     * Finds a keyspace by name. If this store does not know the name, asks the leader of shard 0, the shard that stores
+     * all keyspaces. Must be called on an event loop, and completes on the same one. Fails with an
+     * {@link dev.ashlar.common.error.ApiException} if the name is invalid, the keyspace does not exist, or the leader
+     * cannot be reached.
      */
     Future<Entry> find(String name);
 }

@@ -44,9 +44,9 @@ public final class ShortRequests {
     }
 
     /**
-     * Whether the store's admission control counts a request towards its concurrency limit. False for long requests,
-     * such as long polls and streams, and for a path that names a keyspace, whose own limit is applied later. The query
-     * and the content type may be null.
+     * Whether the store's admission control counts a request towards its concurrency limit. Long requests, such as long
+     * polls and streams, do not count. Nor do requests below {@code /v1/keyspaces/NAME}: each keyspace has its own
+     * limit, which is applied later. The query and the content type may be null.
      */
     static boolean isShortWithoutKeyspace(HttpMethod method, String path, String query, String contentType) {
         CallPath call = CallPath.nearest(path);
@@ -58,7 +58,8 @@ public final class ShortRequests {
      * parameter must be decoded as the route decodes it.
      */
     private static boolean waits(String query) {
-        // Fast path: skip parsing unless the query contains the text "wait", or a '%' that might encode it (%77ait).
+        // Fast path: a long poll needs the query parameter "wait". Skip parsing unless the query contains that text, or
+        // a '%' that might encode it (%77ait).
         if (query == null || (query.indexOf('%') < 0 && !query.contains("wait"))) {
             return false;
         }
@@ -66,8 +67,8 @@ public final class ShortRequests {
             String wait = QueryString.find(query, "wait");
             return !wait.isEmpty() && Durations.parseMs("parameter 'wait'", wait, 0, Limits.WAIT_MS_MAX) > 0;
         } catch (ApiException invalid) {
-            // The route refuses an invalid query at once, so the request is short and counts towards the concurrency
-            // limit.
+            // The request's handler will refuse the invalid query at once, so do not exempt the request from the
+            // concurrency limit as a long poll.
             return false;
         }
     }

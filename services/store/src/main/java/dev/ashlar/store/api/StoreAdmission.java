@@ -51,8 +51,11 @@ public class StoreAdmission {
     }
 
     /**
-     * @param local looks up which keyspaces exist, and the time spent applying their commands, in this store's replica
-     *     of shard 0, which holds all keyspaces; returns an empty Optional if this store has no such replica
+     * Creates the store's admission control.
+     *
+     * @param local reads from this store's replica of shard 0, where the data of all keyspaces lives; empty without
+     *     such a replica. It tells which keyspaces exist, and how long their recent commands took to apply, which shows
+     *     whether one keyspace delays others
      */
     StoreAdmission(Budget budget, long targetNanos, Supplier<Optional<VisibleKeyspaces>> local) {
         this.local = local;
@@ -66,9 +69,11 @@ public class StoreAdmission {
     }
 
     /**
-     * Saves from the leader's report how long it spent applying each keyspace's commands, which shows whether one
-     * keyspace delays others. These times are used only if this store cannot measure them itself, because it has no
-     * replica of shard 0, which holds all keyspaces.
+     * Saves how long the leader of shard 0 spent applying each keyspace's commands in the last minute, which shows
+     * whether one keyspace delays others. All keyspaces live in shard 0, so a store with a replica of that shard uses
+     * its own measurements instead.
+     *
+     * @param report the state of all keyspaces, as this store received it from that leader
      */
     public void reported(KeyspaceReport report) {
         leaderApplyNanos = report.getKeyspacesList().stream()

@@ -55,9 +55,10 @@ public class StoreStart {
     }
 
     /**
-     * Throws an {@link ApiException} unless the cluster has been upgraded to at least the given data format.
+     * Throws an {@link ApiException} unless the cluster has been upgraded to at least the given data format. The error
+     * is a retryable 503 if this store cannot tell yet, for example while it starts.
      *
-     * @param refusal the message for a cluster that is known to have an older format
+     * @param refusal the error message if the cluster's format is definitely older
      */
     public void requireFormat(int format, String refusal) {
         if (replicas.format() < format) {

@@ -104,8 +104,9 @@ final class Conditions {
     }
 
     /**
-     * Returns the precondition "the key is still at this revision" (for 0: "still absent"), which is checked when the
-     * write is applied. Empty if {@code If-Match} or {@code If-None-Match} forbids a write at that revision.
+     * Given the key's current revision, returns the precondition "the key is still at {@code revision}" (for 0: "still
+     * absent"), which is checked when the write is applied. Empty if the write must be refused, because that revision
+     * fails the request's {@code If-Match} or {@code If-None-Match}.
      */
     Optional<Precondition> preconditionAt(long revision) {
         return holdAt(revision)

@@ -18,7 +18,10 @@ import dev.ashlar.store.kv.command.KeyspaceRef;
  *     the path names no keyspace
  */
 public record KeyScope(String name, KeyspaceRef keyspace, int shards, Optional<Backend> backend) {
-    /** Returns the scope of a request whose URL names no keyspace: the keys under {@code /v1/kv}, in all shards. */
+    /**
+     * Returns the set of keys that a request addresses if its URL names no keyspace: the keys of {@code /v1/kv}, which
+     * are spread over all shards. They count as keyspace {@code default}; other keyspaces are not included.
+     */
     public static KeyScope ofKeyTables(int shards) {
         return new KeyScope(Keyspaces.DEFAULT_NAME, KeyspaceRef.KEY_TABLE, shards, Optional.empty());
     }

@@ -145,8 +145,9 @@ public class KeyScopes {
         }
         found.onComplete(result -> calls.guarded(request, () -> {
             if (waits) {
-                // Resuming the request here loses none of its body: Vert.x delivers the bytes in a later task, after
-                // the route has set its body handlers or paused the request again.
+                // The request was paused during the keyspace lookup. Resuming it before it has a body handler loses no
+                // bytes: Vert.x delivers them in a later task, after the route has set its handlers or paused the
+                // request again.
                 request.resume();
             }
             if (result.failed()) {
@@ -169,9 +170,10 @@ public class KeyScopes {
     }
 
     /**
-     * Returns the {@link KeyspaceRef} for a keyspace's numeric ID. Call this only after the access filter has accepted
-     * the request: with token authentication on, the result tells the replica to skip etcd's login check. The keys of
-     * {@code /v1/kv} have no keyspace ID; use {@code KeyspaceRef.KEY_TABLE} for them.
+     * Returns the {@link KeyspaceRef} by which commands and reads address the keyspace with this numeric ID. Call this
+     * only after the access filter has accepted the request: with token authentication on, the result carries a "token
+     * checked" flag, which exempts the request from the keyspace's etcd user authentication. The keys of {@code /v1/kv}
+     * have no keyspace ID; use {@code KeyspaceRef.KEY_TABLE} for them.
      */
     public KeyspaceRef reference(int number) {
         return new KeyspaceRef(number, access.isOn());

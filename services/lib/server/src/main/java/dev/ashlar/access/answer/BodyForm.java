@@ -29,8 +29,9 @@ public final class BodyForm {
     private BodyForm() {}
 
     /**
-     * Returns the error for a request whose body must not be stored. An encoded body is refused because later readers
-     * would not learn its encoding, and a partial body because it would replace the whole value.
+     * Returns the error for a request whose body must not be stored. A Content-Encoding such as gzip is refused because
+     * later readers would not learn the encoding, and a partial body (Content-Range) because it would replace the whole
+     * value.
      */
     public static Optional<ApiException> refusal(HttpServerRequest request) {
         Optional<String> coding = coding(request.headers());

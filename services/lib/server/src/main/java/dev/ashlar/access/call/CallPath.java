@@ -10,9 +10,10 @@ import dev.ashlar.access.call.HttpCall.AdmissionClass;
 import dev.ashlar.access.call.HttpCall.InKeyspace;
 
 /**
- * A path template of the HTTP API, with the HTTP methods, metrics labels, admission class and keyspace support of all
- * {@link HttpCall} endpoints that share it. Templates omit the {@code /keyspaces/NAME} part of a request to a keyspace,
- * and a path parameter matches any text, slashes included. Immutable; looking up a request's path allocates nothing.
+ * A path template of the HTTP API, with the properties of the {@link HttpCall} endpoints that share it: their HTTP
+ * methods, metrics labels, which load limits apply, and whether they are served below {@code /v1/keyspaces/NAME}.
+ * Templates omit the {@code /keyspaces/NAME} part, and a path parameter matches any text, slashes included. Immutable;
+ * looking up a request's path allocates nothing.
  */
 public final class CallPath {
     private static final CallPath UNKNOWN = new CallPath("", List.of());

@@ -88,11 +88,14 @@ public enum HttpCall {
      */
     public enum AdmissionClass {
         SHORT,
-        /** Counts towards the concurrency limit, unless the query parameter {@code wait} asks for a long poll. */
+        /**
+         * Marks an endpoint whose requests count towards the concurrency limit, unless the query parameter {@code wait}
+         * asks for a long poll.
+         */
         SHORT_UNLESS_WAITING,
         /**
-         * A request counts towards the concurrency limit, unless its body is a stream of JSON lines, which may stay
-         * open for a long time.
+         * Marks an endpoint whose requests count towards the concurrency limit, unless the body is a stream of JSON
+         * lines, which may stay open for a long time.
          */
         SHORT_UNLESS_STREAMED,
         /**
@@ -142,7 +145,7 @@ public enum HttpCall {
     private final AdmissionClass admission;
     private final InKeyspace inKeyspace;
 
-    /** Declares an administrative endpoint, which is outside the concurrency limit and not available in keyspaces. */
+    /** Declares an administrative endpoint, which is exempt from the concurrency limit and has no per-keyspace URL. */
     HttpCall(String methods, String path, Needs needs) {
         this(methods, path, needs, Kind.OTHER, LONG, InKeyspace.NO);
     }

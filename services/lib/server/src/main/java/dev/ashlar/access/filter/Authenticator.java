@@ -27,11 +27,11 @@ public final class Authenticator {
 
     /**
      * Accepts or refuses the token of a request. Call it once for each request, since an invalid token counts as a
-     * failed login.
+     * failed login. A throttled address may use only valid tokens that were accepted from it before.
      *
      * @param shown the result of looking up the request's token; empty if it is invalid
-     * @throws ApiException {@code too_many_requests} if the client's address is throttled, even for a valid token
-     *     unless it was accepted from there before; otherwise {@code unauthenticated} if the token is invalid
+     * @throws ApiException {@code too_many_requests} if throttling refuses the request (checked first);
+     *     {@code unauthenticated} if the token is invalid
      */
     public Token authenticate(String address, Optional<Token> shown) {
         throttle(address, shown.map(Token::name).orElse(""));

@@ -14,9 +14,9 @@ import dev.ashlar.access.token.Token;
  */
 final class CachedCredential {
     /**
-     * Replaces a connection's cached token when an anonymous request to a public endpoint arrives. Otherwise
-     * {@link AccessFilter#isPeer} would judge that request by the previous request's token. Matches no
-     * {@code Authorization} header.
+     * Placeholder that replaces a connection's cached token when an anonymous request to a public endpoint arrives.
+     * Without it, {@link AccessFilter#isPeer} would judge that request by the previous request's token. It never
+     * produces a cache hit.
      */
     static final CachedCredential NO_TOKEN = new CachedCredential(new Object(), "", Token.NOBODY);
 

@@ -55,8 +55,8 @@ public final class FailedLoginLimiter {
     public synchronized void failed(String address, long nowNanos) {
         Address seen = address(address);
         long from = seen.failed && seen.fullAtNanos - nowNanos > 0 ? seen.fullAtNanos : nowNanos;
-        // Each failure adds a second to the time until the address regains its full allowance. Cap that time, so that
-        // the address may always try again one second after its last failed login.
+        // Each address has a token bucket of login attempts, and each failure adds a second to the time until it is
+        // full again. Cap the debt, so that the address may always retry one second after its last failed login.
         seen.fullAtNanos = Math.min(from + REFILL_NANOS, nowNanos + burstNanos + REFILL_NANOS);
         seen.failed = true;
         if (quiet || seen.fullAtNanos - quietAfterNanos > 0) {

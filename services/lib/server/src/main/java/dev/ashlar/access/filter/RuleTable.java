@@ -19,7 +19,10 @@ public final class RuleTable implements Rules {
     private static final Permission NOTHING = new Permission.Nothing();
     private static final Permission PEER = new Permission.Peer();
 
-    /** The HTTP methods and the path template of a rule, for listing all routes. */
+    /**
+     * The HTTP methods and the URL path template that an access rule covers. Lets tests check that every route has a
+     * rule.
+     */
     public record Row(Set<String> methods, String template) {
         /** Whether the path matches this row's template. */
         public boolean covers(String path) {
@@ -75,7 +78,7 @@ public final class RuleTable implements Rules {
         return ADMIN;
     }
 
-    /** Returns the methods and templates of all rules, in matching order. */
+    /** Returns the HTTP methods and URL path template of each access rule, in the order in which rules are tried. */
     public List<Row> rows() {
         return rules.stream().map(Rule::row).toList();
     }

@@ -27,8 +27,9 @@ import dev.ashlar.common.memory.Resource;
  * overload, every request thus gets a response, and admitted requests are served in time.
  *
  * <p>An admitted request counts towards the limit until the {@link ConnectionMemory} of its HTTP/1.1 connection reports
- * that it has ended. A connection has one request in flight at a time. This class also selects the {@link Account} that
- * the request's memory is charged to. Runs on event loops.
+ * that it has ended. A connection has one request in flight at a time. This class also selects the share of the
+ * process's memory budget ({@link Account}) that the request's body and response must fit into; clients and peers have
+ * separate shares. Runs on event loops.
  */
 public final class Admission {
     /**
@@ -49,12 +50,13 @@ public final class Admission {
     /**
      * Creates the admission control. The caller must register {@link #handle} as a route.
      *
-     * @param counts whether a request counts towards the concurrency limit, given its {@linkplain AccessFilter#path
-     *     path}; long-running requests do not, and have their own limits
-     * @param peerHeader the header that marks a forwarded request, which is admitted up to twice the limit; ignored
-     *     unless a peer sends it
+     * @param limits the concurrency limits, one per keyspace
+     * @param counts whether a request counts towards a concurrency limit, given its
+     *     {@linkplain AccessFilter#path path}; long-running requests do not, and have their own limits
+     * @param peerHeader the header with which a peer marks a client request that it forwards; such a request is
+     *     admitted up to twice the limit. Ignored unless a peer sends it
      * @param forwardedKeyspace returns the keyspace that a peer's request targets, if that keyspace exists; it selects
-     *     the request's concurrency limit and memory account
+     *     which concurrency limit and which share of the memory budget the request uses
      */
     public Admission(
             ConcurrencyLimits limits,
@@ -84,7 +86,7 @@ public final class Admission {
         ConnectionMemory memory = ConnectionMemory.of(connection.channel(), budget.defaultAccount());
         String path = AccessFilter.path(routing);
         // Requests for /internal/ come from peers, since the access filter has already refused clients on those paths.
-        // Peers get separate memory accounts, and twice the concurrency limit.
+        // Peers use shares of the memory budget separate from the clients', and get twice the concurrency limit.
         boolean ofPeer = path.startsWith("/internal/");
         OptionalInt keyspace = ofPeer ? forwardedKeyspace.apply(request) : OptionalInt.empty();
         Account peers = keyspace.isPresent() ? budget.peers(keyspace.getAsInt()) : budget.peers();

@@ -31,8 +31,9 @@ import org.slf4j.LoggerFactory;
  */
 final class ConnectionBudget {
     /**
-     * Idle time after which a connection that was accepted beyond the descriptor or memory limit may be closed to make
-     * room for a new one. Longer than a store's heartbeat interval, so heartbeat connections do not count as idle.
+     * Idle time after which an overflow connection may be closed to make room for a new one. Overflow connections are
+     * the few that a port still accepts when file descriptors or memory run short, so that peers can connect. Longer
+     * than a store's heartbeat interval, so a connection that carries heartbeats does not count as idle.
      */
     static final long IDLE_NANOS = 2_000_000_000L;
 

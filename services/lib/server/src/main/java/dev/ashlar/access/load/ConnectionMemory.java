@@ -94,16 +94,18 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
     }
 
     /**
-     * Charges the current request's memory to {@code payer}, such as its keyspace's account, instead of the account
-     * that {@link Admission} selected. Call it before the request reserves any memory.
+     * Makes the current request reserve its memory from {@code payer}, a share of the process's memory budget such as
+     * its keyspace's, instead of the share that {@link Admission} selected. Call it before the request reserves any
+     * memory.
      */
     public void chargeTo(Account payer) {
         account = payer;
     }
 
     /**
-     * Starts tracking a new request, whose memory is charged to the account {@code payer}. First releases any memory
-     * and concurrency permit that the connection's previous request still holds.
+     * Starts tracking a new request, which reserves its memory from {@code payer}, the clients' or the peers' share of
+     * the memory budget. First releases any memory and concurrency permit that the connection's previous request still
+     * holds.
      */
     void begin(HttpServerResponse next, Account payer, boolean ofPeer) {
         end();

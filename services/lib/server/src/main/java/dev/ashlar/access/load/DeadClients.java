@@ -71,8 +71,9 @@ final class DeadClients {
     private record Socket(int localPort, InetSocketAddress remote) {}
 
     /**
-     * The number of consecutive scans that found a socket unresponsive, and the socket's count of unacknowledged
-     * retransmissions and probes at the first and at the latest of those scans.
+     * How many consecutive scans of the kernel's TCP socket table found a socket unresponsive, and its count of
+     * unacknowledged retransmissions and probes at the first and the latest of them. The client is considered dead only
+     * if that count has grown.
      */
     private record Silence(int firstAttempts, int attempts, int scans) {}
 

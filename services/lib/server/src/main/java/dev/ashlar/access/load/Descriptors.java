@@ -46,9 +46,9 @@ record Descriptors(long limit, long open) {
     }
 
     /**
-     * Maximum size of a pool of outgoing connections: 1/16 of the file descriptors kept free ({@link #reserve}), and at
-     * least 8. Each port also accepts this many more connections once only those descriptors are left, so that peers
-     * can still connect.
+     * Maximum size of a pool of outgoing connections: 1/16 of the file descriptors that the process keeps for its own
+     * use ({@link #reserve}), and at least 8. Also the number of incoming connections per port that may use those
+     * reserved descriptors, so that peers can connect when clients have taken all others.
      */
     int poolSize() {
         return (int) Math.max(POOL_MIN, reserve() / POOLS_IN_RESERVE);

@@ -130,8 +130,9 @@ public final class Discovery {
     }
 
     /**
-     * Returns the coordinator URLs from DNS, sorted. If there are fewer than {@code expect}, the DNS reply may have
-     * been truncated, so the missing URLs are derived by substituting the pod ordinals 0 to {@code expect - 1}.
+     * Returns the coordinator URLs from DNS, sorted. If there are fewer than the expected number, {@code expect}, the
+     * DNS reply may have been truncated. The missing URLs are then derived from a StatefulSet pod name in the reply:
+     * with three expected, {@code coordinator-1} implies {@code coordinator-0} and {@code coordinator-2}.
      */
     static List<String> withOtherPods(List<String> found, int expect) {
         Stream<String> derived = found.stream()

@@ -78,8 +78,9 @@ public final class PeerRules {
     }
 
     /**
-     * Returns the check that refuses a peer which advertises an unexpected address. It keeps out clones of this
-     * cluster, whose copied disks still list this cluster's addresses. HTTP and Raft connections share it.
+     * Returns the check that refuses a peer whose advertised address differs from the one on record for its name. It
+     * keeps out clones started from copies of this cluster's disks, whose processes have the same names but run at
+     * other addresses. HTTP and Raft connections share it.
      */
     public Senders senders() {
         return senders;
@@ -97,9 +98,10 @@ public final class PeerRules {
     }
 
     /**
-     * Refuses a request with a foreign cluster id, or whose sender is known at another address. Otherwise adds the
-     * cluster id to the response. A process that has not joined a cluster accepts every request: it has no data to
-     * protect, and cannot join without responding to the coordinators.
+     * Refuses a request with a foreign cluster id, or from a suspected clone: a sender whose advertised address differs
+     * from the one on record for its name. Otherwise adds the cluster id to the response. A process that has not joined
+     * a cluster accepts every request: it has no data to protect, and cannot join without responding to the
+     * coordinators.
      *
      * @throws ApiException {@code no_leader}, which every sender understands as "nothing was executed, try again"
      */
@@ -146,8 +148,8 @@ public final class PeerRules {
             request.putHeader(CLUSTER, own).putHeader(SENDER, senders.own());
         }
         CompletableFuture<InetAddress> found = names.address(request.getHost());
-        // Fast path of every forwarded request: the peer's IP address is in the DNS cache, so connect right away
-        // instead of queuing a task on the event loop.
+        // Fast path of every forwarded request: the peer's IP address was cached, so the DNS lookup is already
+        // complete. Connect right away; a completion callback on the lookup would cost an extra event loop task.
         if (found.isDone() && !found.isCompletedExceptionally()) {
             return then.apply(connect(client, request, found.join()));
         }

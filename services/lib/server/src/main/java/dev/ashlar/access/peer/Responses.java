@@ -78,9 +78,9 @@ public final class Responses {
     }
 
     private static boolean hasErrorCode(MultiMap headers, Buffer body) {
-        // A response to HEAD has no body with an error code, so the Content-Type alone decides whether Ashlar sent it.
-        // A proxy's error (outcome unknown) may then pass for Ashlar's refusal (not executed). The difference does not
-        // matter, since HEAD changes nothing.
+        // A response to HEAD has no body with an error code, so Ashlar's errors are recognized only by their
+        // Content-Type, application/problem+json. A proxy's error (outcome unknown) with the same type then passes for
+        // Ashlar's refusal (not executed). That is harmless, since HEAD changes nothing.
         String length = headers.get(HttpHeaders.CONTENT_LENGTH);
         boolean isOfHead = body.length() == 0 && length != null && !length.equals("0");
         return isProblem(headers) && (isOfHead || body.toString().contains(ProblemAnswer.TYPE));

@@ -84,9 +84,10 @@ final class CurrentTrust extends X509ExtendedTrustManager implements ResumableX5
         if (session.getProtocol().equals("TLSv1.3")) {
             session.invalidate();
         } else {
-            // The session must not be resumed once its certificate is outdated. But invalidating it now would break the
-            // TLS 1.2 handshake, in which the server has promised a session ticket. So store a dummy value: the JDK
-            // then sends an empty ticket and caches the session on the server, where endSessions() can invalidate it.
+            // The session must not be resumed once its certificate is outdated. But invalidating it during a TLS 1.2
+            // handshake breaks the handshake, since the server has promised a session ticket. So bind a dummy value to
+            // the session. The JDK cannot put application values into a ticket, so it sends an empty ticket and caches
+            // the session on the server, where endSessions() can invalidate it.
             session.putValue(CurrentTrust.class.getName(), true);
             resumable.add(session);
         }

@@ -22,8 +22,9 @@ public final class RetiredJobs {
     }
 
     /**
-     * Prints that {@code gate}, {@code watch} or {@code verify} has nothing to do, since pods wait by themselves until
-     * they can stop safely. Returns exit code 0, so that the Jobs of older manifests do not fail an Argo CD sync.
+     * Prints that the obsolete subcommand ({@code gate}, {@code watch} or {@code verify}) has nothing to do. These
+     * checked that a rollout was safe; now each pod delays its own shutdown until it is safe. Returns exit code 0, so
+     * that the Jobs of older manifests do not fail an Argo CD sync.
      */
     public static int run(String... args) {
         System.out.println(String.join(" ", args) + ": nothing to do. Pods wait by themselves until they may stop;"

@@ -102,8 +102,9 @@ public final class OwnStatefulSet {
      * outside Kubernetes, and when the set cannot be read.
      *
      * <p>A terminating pod normally protects the quorum by waiting for stopped peers to restart. A pod of a replaced
-     * set must not wait, since they may never restart: the new set creates pod 0 first, and fails while the old pod 0
-     * exists. Each failure also doubles its retry delay, which an old pod's exit does not cut short.
+     * set must not wait, since it would block those restarts: the new set creates pods in order from pod 0, and fails
+     * at the first name that an old pod still holds. Kubernetes doubles its retry delay after each failure, so waiting
+     * would delay the new pods even after the old ones have exited.
      */
     public boolean isReplaced(String set) throws InterruptedException {
         if (!KubernetesApi.isAvailable(environment, account)) {
@@ -120,9 +121,9 @@ public final class OwnStatefulSet {
     }
 
     /**
-     * Whether a StatefulSet's status reports zero pods. If so, the calling pod is left over from a deleted set of the
-     * same name. This conclusion is final: if the new set could adopt the pod, it would have done so before writing its
-     * status.
+     * Whether a StatefulSet's status reports zero pods. A set that owned the calling pod would count it, so zero means
+     * that the pod is left over from a deleted set of the same name. The new set will not adopt the pod later, since
+     * Kubernetes adopts pods before it writes the status.
      */
     public static boolean ownsNoPod(JsonNode set) {
         return set.at("/status/observedGeneration").asLong() > 0
@@ -173,9 +174,10 @@ public final class OwnStatefulSet {
     }
 
     /**
-     * Polls this pod's StatefulSet to keep {@link #rollout} current until the process exits; returns at once outside
-     * Kubernetes. Logs a warning if the first read fails, since the pod also needs the set when it stops: on a scale-in
-     * it must move its replicas away, and when all pods stop it must not wait for the others.
+     * Polls this pod's StatefulSet for the progress of its rolling update ({@link #rollout}) until the process exits;
+     * returns at once outside Kubernetes. Logs a warning if the first read fails, since the pod also reads the set to
+     * learn why it is being stopped: on a scale-in it must move its shard replicas to other stores, and when all pods
+     * stop it must skip its usual wait for stopped peers to restart.
      */
     public void follow(String set) {
         try {

@@ -60,7 +60,8 @@ public final class RunMarker {
     private static String read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             String text = new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8).trim();
-            // An empty "running" file still means a crash: a full disk or a power cut can lose its text.
+            // The file "running" is written at startup and deleted by a clean shutdown, so finding it means a crash.
+            // That holds even if it is empty: a full disk or a power cut can lose the message in it.
             return text.isEmpty() ? "the previous process was killed, crashed or lost power" : text;
         } catch (NoSuchFileException planned) {
             return "";

@@ -44,7 +44,10 @@ public final class SafeStop {
         return stop;
     }
 
-    /** Makes {@link #await} return, so that the shutdown proceeds without the coordinators' permission. Thread-safe. */
+    /**
+     * Makes {@link #await} stop waiting for the coordinators to confirm that the cluster can spare this process, so
+     * that the shutdown proceeds. Called on a second SIGTERM. Thread-safe.
+     */
     void endWait() {
         signalled.set(true);
     }
