@@ -173,8 +173,8 @@ public final class CompletionCommand implements Command {
     }
 
     /**
-     * Returns the kind of name that tab completion suggests for an argument, such as "keys" for {@code PREFIX}; empty
-     * if there is nothing to suggest.
+     * Maps an argument's placeholder in the usage text to the category that tab completion lists for it. For example,
+     * {@code PREFIX} maps to "keys", so existing keys are suggested. Empty if there is nothing to suggest.
      */
     private static String names(String command, String label) {
         return switch (label) {

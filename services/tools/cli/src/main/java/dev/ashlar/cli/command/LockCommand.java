@@ -183,8 +183,9 @@ public final class LockCommand implements Command {
         // Use a short request timeout, so that `ashlar lock` exits promptly even if its request to release the lock
         // gets no response.
         try (AshlarClient client = root.client(Math.min(Math.max(ttlMs / 6, CALL_MS_MIN), root.timeoutMs()))) {
-            // This owner already holds the lock. Acquire it again through the Java client to get the HeldLock that
-            // renews and releases it. This also restarts the TTL.
+            // acquire() has already taken the lock for the owner `who`, but nothing renews it. Acquire it again as the
+            // same owner through AshlarClient, to get a HeldLock that renews and releases it. This also restarts the
+            // TTL.
             HeldLock lock = client.lock(name, who, time, Duration.ZERO)
                     .orElseThrow(() ->
                             new CliException(ExitCode.REFUSED, "the lock was lost before the command could begin"));

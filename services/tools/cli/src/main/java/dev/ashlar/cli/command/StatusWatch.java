@@ -118,7 +118,10 @@ final class StatusWatch {
         return all;
     }
 
-    /** Whether an error is temporary. A wrong token or an untrusted CA is not. */
+    /**
+     * Whether a status poll failed for a temporary reason, so that polling should continue. A permanent error, such as
+     * a wrong token or an untrusted CA, ends the command.
+     */
     private static boolean isTemporary(AshlarException failed) {
         return failed instanceof UnreachableException nobody
                 ? !nobody.untrusted()

@@ -125,8 +125,8 @@ public final class WatchCommand implements Command {
     }
 
     /**
-     * Fills in the HTTP status that belongs to an error's code. An error that arrives inside the watch stream has no
-     * status, and without one it would be reported as a usage error.
+     * Fills in the HTTP status that belongs to an error's code. The CLI derives its exit code from that status. An
+     * error that arrives inside the watch stream has none, and would get the exit code of a usage error.
      */
     private static AshlarException withStatus(AshlarException ended) {
         return ended.known()

@@ -16,8 +16,8 @@ import dev.ashlar.cli.FileTrouble;
 import dev.ashlar.cli.Terminal;
 
 /**
- * The file of contexts: {@code ASHLAR_CONFIG}, or {@code ashlar/contexts} below {@code XDG_CONFIG_HOME} or
- * {@code ~/.config}.
+ * The file of contexts, which are named connection profiles; its {@code use} line selects the active one. The path is
+ * {@code ASHLAR_CONFIG}, or {@code ashlar/contexts} below {@code XDG_CONFIG_HOME} or {@code ~/.config}.
  *
  * <pre>
  * use = prod

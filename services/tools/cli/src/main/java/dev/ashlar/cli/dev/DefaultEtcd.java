@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 /** Decides whether {@code ashlar dev} enables etcd's API when {@code --etcd} is not given. */
 public final class DefaultEtcd {
     /**
-     * Lowest version of the on-disk data format for which {@code ashlar dev} enables etcd's API by default. Older
-     * formats have no key table that both APIs share, so etcd's API would store each value twice, or refuse every
-     * request.
+     * Lowest version of the on-disk data format for which {@code ashlar dev} enables etcd's API by default. From this
+     * format on, the HTTP API and etcd's API keep their keys in one table. An older format either stores each value
+     * twice, once per API, or does not support etcd's API at all.
      */
     private static final int FIRST_FORMAT = 4;
 

@@ -24,8 +24,8 @@ public record DevLayout(int stores, int coordinators, int shards) {
     public record Verdict(List<String> notes, Optional<String> refusal) {}
 
     /**
-     * Checks whether the existing development cluster can restart with the layout {@code wanted}. Returns a refusal if
-     * the number of shards or coordinators differs, and only a note if the number of stores does.
+     * Checks whether the existing development cluster can restart with the layout {@code wanted}. A different number of
+     * shards or coordinators is refused. A different number of stores is allowed, with a message for the user.
      */
     public Verdict judge(DevLayout wanted) {
         if (wanted.shards != shards) {

@@ -14,10 +14,10 @@ import dev.ashlar.launch.Service;
  * @param stores 1 to 10
  * @param coordinators 1 to 10; preferably an odd number, for fault tolerance
  * @param shards 1 to {@link Limits#SHARDS_MAX}; fixed once the cluster has been made
- * @param data where data, logs and process files go
+ * @param data the directory for data, logs and PID files
  * @param etcd whether the stores serve etcd's API, too
  * @param listenAll whether the APIs and the management ports listen on all addresses, and not only on loopback
- * @param keyspaces the keyspaces that exist when the cluster is ready
+ * @param keyspaces the keyspaces to create at startup, unless they exist already
  */
 public record DevOptions(
         int stores,

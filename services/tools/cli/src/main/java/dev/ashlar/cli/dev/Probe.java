@@ -37,8 +37,8 @@ final class Probe {
 
     /**
      * Returns the number of shards with a leader, according to the first store that responds; -1 if none does. The
-     * request has no bearer token, so it gets a 401 if authentication is on. All shards are then assumed to have a
-     * leader, and startup relies on the stores' readiness checks alone.
+     * request has no bearer token, so it gets a 401 if authentication is on. This method then returns {@code shards},
+     * as if all had a leader, and startup relies on the stores' readiness checks alone.
      */
     int shardsWithLeader(List<String> storeUrls, int shards) throws InterruptedException {
         for (String url : storeUrls) {

@@ -26,9 +26,9 @@ public final class ProcessPlan {
     }
 
     /**
-     * The environment variables for {@code --listen-all}: the HTTP, management and etcd ports listen on 0.0.0.0, and
-     * Raft stays on loopback. If the user has set neither a tokens file nor {@code ASHLAR_AUTH}, authentication is
-     * switched off explicitly, since a server would otherwise refuse to start on a non-loopback address.
+     * The environment variables for {@code --listen-all}: the HTTP API, etcd's API and the management ports listen on
+     * 0.0.0.0, and the Raft ports stay on loopback. The authentication switch {@code ASHLAR_AUTH} defaults to "off" if
+     * the user has set no tokens file, since a server would otherwise refuse to start on a non-loopback address.
      *
      * @param inherited the user's environment
      */

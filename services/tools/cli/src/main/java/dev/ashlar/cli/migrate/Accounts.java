@@ -22,8 +22,8 @@ record Accounts(boolean isEnabled, Map<String, List<String>> users, Map<String, 
     static final String ROOT = "root";
 
     /**
-     * Maximum size in bytes of the {@link #encoded} users and roles that a keyspace can store. An etcd with more cannot
-     * be migrated.
+     * Maximum size in bytes of etcd's users and roles, which are copied to the target keyspace as one {@link #encoded}
+     * value. The migration is refused if that value is larger.
      */
     static final int BYTES_MAX = 1 << 20;
 

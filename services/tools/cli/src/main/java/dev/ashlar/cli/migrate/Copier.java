@@ -20,8 +20,9 @@ import dev.ashlar.cli.output.ValuePreview;
 
 /**
  * Copies a running etcd into a keyspace and then compares the two, with one page of keys in memory. A scan copies the
- * keys that existed when the migration began, and a watch copies all later changes. If a key changes before the scan
- * reaches it, its original version is copied just before that change.
+ * keys that existed when the migration began, and a watch copies all later changes. The keyspace keeps etcd's history
+ * from that starting revision on. So if a key changes before the scan reaches it, its version at the starting revision
+ * is copied first, and then the change.
  *
  * <p>etcd may compact old revisions at any time, so the scan does not read from one fixed revision. Before each page
  * the watch catches up, and the page is read at the revision that the watch has reached. Not thread-safe.
@@ -55,8 +56,9 @@ final class Copier implements AutoCloseable {
     private int repeated;
 
     /**
-     * Bounded cache of keys that changed in etcd before the migration's scan reached them. On a key's first change, its
-     * original version is read from etcd and copied. The cache avoids repeating that read on later changes.
+     * Bounded cache of keys that changed in etcd before the migration's scan reached them. The target keyspace keeps
+     * etcd's history from the migration's starting revision, so on a key's first change, its version at that revision
+     * is read from etcd and copied. The cache avoids repeating that read on later changes.
      */
     private final Set<ByteBuffer> changed = new HashSet<>();
 
@@ -71,9 +73,9 @@ final class Copier implements AutoCloseable {
     }
 
     /**
-     * Whether a migration can resume from {@code position} in etcd's change history, which requires that etcd has not
-     * compacted the last fully copied revision. The migration needs both the later changes and the key versions that
-     * they replaced.
+     * Whether a migration that has copied etcd's changes up to {@code position} can resume. etcd must not have
+     * compacted the last complete revision up to that position: to preserve etcd's history, the migration still has to
+     * read the later changes, and the previous versions of changed keys that it has not copied yet.
      */
     static boolean canContinue(Source source, Position position) throws InterruptedException {
         return !source.isCompacted(lastWhole(position));
@@ -171,9 +173,9 @@ final class Copier implements AutoCloseable {
     }
 
     /**
-     * Copies the original version of each key that these watch events change before {@link #copyKeys} reaches it. The
-     * target keyspace needs that version because it keeps etcd's history from the migration's start. {@code copyKeys}
-     * would miss it, since it reads each page at the latest copied revision.
+     * Handles watch events for keys that the scan in {@link #copyKeys} has not reached yet: copies each such key as it
+     * was when the migration began. The target keyspace needs that version because it keeps etcd's history from then
+     * on. The scan would miss it, since it will read the key at a revision after the event.
      */
     private void addReplaced(List<Source.Change> changes) throws InterruptedException {
         if (changedBytes > CHANGED_BYTES_MAX) {

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Distinguishes lease expiries in the source etcd from client writes. An expiry is the deletion of a key whose lease
- * has ended. Such a deletion is harmless even after the migration has stopped copying changes: the lease's owner no
- * longer renews it, so its copy expires in the target keyspace too.
+ * Distinguishes lease expiries in the source etcd from client writes. Once the migration has stopped copying changes, a
+ * client write would be lost. An expiry, the deletion of a key whose lease has ended, is harmless: the owner no longer
+ * renews the lease, so the migrated lease expires too and deletes the key in the target keyspace.
  */
 final class Expiries {
     private Expiries() {}
@@ -20,9 +20,9 @@ final class Expiries {
         if (from == to) {
             return true;
         }
-        // If only leases expired, each revision between `from` and `to` deleted at least one key, so a smaller drop in
-        // the key count proves a client write. Check this first: the watch below, which inspects each change, would
-        // make etcd load all those writes into memory.
+        // If etcd went from revision `from` to `to` through lease expiries alone, each revision deleted at least one
+        // key. So if the key count fell by less than `to - from`, a client has written. Check this first: the watch
+        // below, which inspects each change, would make etcd load all those writes into memory.
         if (to < from || source.keyCount(from).orElse(0L) - source.keyCount(to).orElse(Long.MAX_VALUE) < to - from) {
             return false;
         }

@@ -26,7 +26,10 @@ import dev.ashlar.common.protobuf.ProtoReader;
 
 /** A gRPC client for calls with one request, and one response or a stream of them. Calls may run concurrently. */
 final class Grpc implements AutoCloseable {
-    /** Maximum size of a unary response. If it is exceeded, the caller can request fewer keys. */
+    /**
+     * Maximum size in bytes of a unary response. A larger one fails the call with {@link TooLargeException}, so that
+     * the caller can retry a range request with fewer keys.
+     */
     private static final int RESPONSE_BYTES_MAX = 16 << 20;
     /** Maximum size of one field of a streamed message, such as a watch event. */
     private static final int STREAMED_BYTES_MAX = 48 << 20;
@@ -75,7 +78,10 @@ final class Grpc implements AutoCloseable {
         }
     }
 
-    /** A chunk of a streamed protobuf message: some complete fields, and whether they end the message. */
+    /**
+     * A chunk of one protobuf message, cut between fields, and whether it is the last chunk. A large message is read in
+     * chunks so that it is never in memory as a whole.
+     */
     record Piece(ProtoReader fields, boolean endsMessage) {}
 
     private final URI server;

@@ -42,7 +42,7 @@ record KeyValue(byte[] key, long createRevision, long modRevision, long version,
         return ValuePreview.of(key);
     }
 
-    /** Returns the name of the first field in which {@code other} differs from this version of the key. */
+    /** Compares this etcd key with its migrated copy {@code other}, and names the first field that differs, if any. */
     Optional<String> difference(KeyValue other) {
         if (!Arrays.equals(value, other.value)) {
             return Optional.of("value");

@@ -75,8 +75,8 @@ public final class Migration implements AutoCloseable {
 
     private boolean mayBeOpen;
     /**
-     * etcd's revision at the start of the latest attempt to finish the migration. If a client writes to etcd after this
-     * revision, the attempt fails and the target keyspace continues to refuse clients.
+     * etcd's revision at the start of the latest attempt at the cutover, the final step that opens the target keyspace
+     * to clients. If a client writes to etcd after this revision, the attempt fails and the keyspace stays closed.
      */
     private long quietSince;
 
@@ -335,8 +335,9 @@ public final class Migration implements AutoCloseable {
     /** Decides whether an interrupted copy is resumed or restarted, and prints the decision. */
     private boolean continues(Target.Position position) throws InterruptedException {
         long backlog = source.revision() - position.revision();
-        // If etcd's revision is below the last one copied, as after a restore from a snapshot, skip the compaction and
-        // identity checks: they would read a revision that etcd does not have. Copier reports the error later.
+        // Check that etcd has not compacted the last copied revision, and that the copied keys came from this etcd.
+        // Both checks read that revision, so skip them if etcd is behind it, as after a restore from a snapshot.
+        // Copier.catchUp() rejects such an etcd later.
         if (backlog >= 0) {
             if (!Copier.canContinue(source, position)) {
                 err.println("etcd has compacted the changes after revision " + position.revision() + "; starting over");
@@ -367,8 +368,9 @@ public final class Migration implements AutoCloseable {
     // ---- The cutover from etcd to the keyspace
 
     /**
-     * Performs the cutover once the operator confirms that writes to etcd have stopped. If a client still writes,
-     * prompts again on an interactive terminal, and fails otherwise.
+     * Waits for the operator to confirm that writes to etcd have stopped, then copies the remaining data and opens the
+     * target keyspace to clients. If a client still writes, prompts again on an interactive terminal, and fails
+     * otherwise.
      */
     private Duration cutOverWhenTold(long id, Copier copier) throws InterruptedException {
         Operator operator = new Operator(terminal);

@@ -31,8 +31,9 @@ final class PageBounds {
     }
 
     /**
-     * Returns the {@code range_end} for reading etcd's next page of keys: the end of the keys that share a prefix with
-     * {@code last}. A limit alone would be slow, since etcd counts all keys in the range, even beyond the limit.
+     * Returns the {@code range_end} for reading etcd's next page of keys: the end of the keys that share their first
+     * {@link #prefixLength} bytes with {@code last}, the last key read. For the prefix "/pods/", that is "/pods0". A
+     * limit alone would be slow, since etcd counts all keys in the range, even beyond the limit.
      */
     byte[] end(byte[] last) {
         prefixLength = Math.min(prefixLength, last.length);
@@ -47,9 +48,9 @@ final class PageBounds {
     }
 
     /**
-     * Tunes the next range request after a response that reached its key limit. Scales the limit towards 4 MiB per
-     * response. Narrows the key range if it held more than {@link #COUNTED_GOAL} keys, since etcd spends time counting
-     * every key in the range, even beyond the limit.
+     * Tunes the next range request after a response that reached its key limit. Adjusts the number of keys requested so
+     * that a response comes to about 4 MiB. Narrows the key range if it held more than {@link #COUNTED_GOAL} keys,
+     * since etcd spends time counting every key in the range, even beyond the limit.
      */
     void wasFull(long bytes, long counted) {
         keys = Math.clamp(BYTES_GOAL * keys / Math.max(1, bytes), 1, Math.min(2 * keys, KEYS_MAX));
@@ -59,8 +60,9 @@ final class PageBounds {
     }
 
     /**
-     * Widens the key range of the next request, after the current range has been read completely. Returns false if the
-     * range already had no upper bound, which means that all keys have been read.
+     * Shortens by one byte the key prefix to which range requests are confined. Called when all keys with that prefix
+     * have been read, so that the scan can reach the keys after them. Returns false if the prefix was already empty,
+     * which means that all of etcd's keys have been read.
      */
     boolean widen() {
         boolean hadEnd = prefixLength > 0;

@@ -51,8 +51,8 @@ final class PartWriter {
 
     /**
      * Buffers the next key from the ordered scan of etcd, to be written to the target keyspace. Call {@link #flush}
-     * when switching between scanned keys and watch events: an interrupted scan resumes after a batch's last key, and
-     * watch events can add keys out of order.
+     * when switching between scanned keys and watch events: an interrupted scan resumes after the last key flushed, so
+     * it would skip keys if a watch event had added a later key to the same buffer.
      */
     void addNext(KeyValue key) throws InterruptedException {
         addReplaced(key);
@@ -60,9 +60,9 @@ final class PartWriter {
     }
 
     /**
-     * Buffers, for the target keyspace, a key as it was when the migration began. Used for keys that change in etcd
-     * before the scan reaches them. Call this before passing that change to {@link #add}, so that the key's versions
-     * are written oldest first.
+     * Buffers the version that a key had when the migration began. The migration scans etcd's keys while it watches for
+     * changes; this method is for a key that changes before the scan reaches it. Call it before passing that change to
+     * {@link #add}, so that the key's versions are written oldest first.
      */
     void addReplaced(KeyValue key) throws InterruptedException {
         makeRoom(checked(key));
@@ -77,8 +77,8 @@ final class PartWriter {
     }
 
     /**
-     * Marks the current etcd revision as complete, once all its watch events have been passed to {@link #add}. A
-     * reopened watch then starts at the next revision.
+     * Records that the last change passed to {@link #add} was the final one of its etcd revision. If copying is
+     * interrupted now, it resumes at the next revision.
      */
     void endRevision() {
         position = new Position(position.revision(), 0);

@@ -25,15 +25,14 @@ final class SourceIdentity {
     private enum Evidence {
         ALL_FIELDS,
         /**
-         * Compare each migrated key's value and mod revision with etcd's, but not its create revision, version or
-         * lease. After a migration, stores of release 0.2.0 no longer serve {@link Target#keysAfter}, and their HTTP
-         * key listing has only those two fields.
+         * Compare only each migrated key's value and mod revision with etcd's. Used for stores of release 0.2.0: after
+         * a migration, their keys are read from the HTTP key listing, which omits create revision, version and lease.
          */
         VALUE_AND_REVISION,
         /**
-         * Identify the source etcd by the keys' values alone, ignoring their revisions. Used when the keyspace
-         * {@code default} is listed through the HTTP API: unlike other keyspaces, it may report different revisions
-         * there than through etcd's API.
+         * Compare only each migrated key's value with etcd's. Used when the target is the keyspace {@code default} and
+         * its keys must be read from the HTTP key listing. For that keyspace alone, the listed revisions may differ
+         * from those copied from etcd.
          */
         VALUE
     }
@@ -47,7 +46,10 @@ final class SourceIdentity {
     private byte[] lastCopy = {};
     private boolean hasMoreCopies = true;
     private boolean hasMatch;
-    /** The first key found in etcd that the keyspace lacks. */
+    /**
+     * The first of etcd's keys that the comparison did not find in the target keyspace. After a finished migration,
+     * this suggests that a different etcd was the source, unless a client has deleted the key since.
+     */
     private Optional<KeyValue> missing = Optional.empty();
 
     private SourceIdentity(Target target, long revision, Evidence evidence, String advice) {
@@ -87,8 +89,8 @@ final class SourceIdentity {
         if (evidence != Evidence.ALL_FIELDS && target.listedAfter(new byte[0]).isEmpty()) {
             return false;
         }
-        // Without comparable revisions, a value that a client wrote after the migration looks like one copied from a
-        // different etcd. So if the keyspace has changed, its source cannot be confirmed.
+        // If only the keys' values can be compared with etcd's, a mismatch may mean either a different source etcd or a
+        // client write after the migration. So the check is inconclusive if the keyspace has changed since.
         if (evidence == Evidence.VALUE && !isUnchanged(target, revision)) {
             return false;
         }
@@ -113,9 +115,9 @@ final class SourceIdentity {
     }
 
     private static Evidence evidence(Target target, long revision) throws InterruptedException {
-        // keysAfter() returns all fields of each key, but stores of release 0.2.0 do not serve it after a migration:
-        // their response lacks the revision at which the migration finished. For those stores, fall back to the HTTP
-        // key listing, which has only values and mod revisions.
+        // Choose how to read the migrated keys for the comparison with etcd. keysAfter() returns all their fields, but
+        // on stores of release 0.2.0 it works only during a migration. A response without the migration's final
+        // revision reveals such a store; then use the HTTP key listing, which has only values and mod revisions.
         if (target.keysAfter(new byte[0]).position().revision() == revision) {
             return Evidence.ALL_FIELDS;
         }
@@ -150,8 +152,8 @@ final class SourceIdentity {
 
     private Optional<String> difference(KeyValue original, KeyValue copy) {
         if (evidence == Evidence.ALL_FIELDS) {
-            // A client's update after the migration can change every field of a key except its create revision. For an
-            // updated key, a matching create revision is therefore enough evidence that it came from this etcd.
+            // The migration preserves all of etcd's fields, but a client's later update can change any of them except
+            // the create revision. So an updated key matches its original in etcd if their create revisions are equal.
             return copy.modRevision() <= revision || copy.createRevision() != original.createRevision()
                     ? original.difference(copy)
                     : Optional.empty();

@@ -71,8 +71,9 @@ interface Target {
     Status status(long source) throws InterruptedException;
 
     /**
-     * Fetches the keyspace's client endpoint, token requirements, spare disk space and compaction setting. Empty if the
-     * store runs release 0.2.0, which cannot report them.
+     * Fetches the URL at which etcd clients reach the keyspace, whether they need a token and whether one exists, the
+     * store's spare disk space, and whether compaction is automatic. Empty if the store runs release 0.2.0, which
+     * cannot report them.
      */
     Optional<KeyspaceSetup> setup() throws InterruptedException;
 
@@ -80,22 +81,24 @@ interface Target {
     void create() throws InterruptedException;
 
     /**
-     * Begins a migration into the empty keyspace at etcd's revision {@code base}. The keyspace then refuses clients
-     * until the migration is finished or discarded.
+     * Begins a migration into the empty keyspace, which will receive etcd's keys as of revision {@code base} and all
+     * later changes. The keyspace then refuses clients until the migration is finished or discarded.
      */
     Status begin(long source, long base) throws InterruptedException;
 
     /**
      * Writes a batch of etcd's keys, watch events and leases to the keyspace.
      *
-     * @param at the position of the last etcd change copied before this batch. If the keyspace is at another position,
-     *     as with a delayed duplicate request, the call writes nothing and only returns the status.
+     * @param at how far etcd's history was copied before this batch: a revision and an event count within it. If the
+     *     keyspace has recorded different progress, as when this request is a delayed duplicate, the call writes
+     *     nothing and only returns the migration's status.
      */
     Status write(long source, Position at, Part part) throws InterruptedException;
 
     /**
-     * Deletes the leases copied by an earlier attempt to finish the migration, since they may have ended in etcd. To
-     * guard against stale requests, does nothing unless {@code at} is the position of the last etcd change copied.
+     * Deletes the leases copied by an earlier attempt to finish the migration, since they may have ended in etcd. Does
+     * nothing unless the keyspace has been copied exactly up to the etcd revision in {@code at}, so that a request
+     * delayed in the network cannot delete leases copied at a later revision.
      */
     void clearLeases(long source, Position at) throws InterruptedException;
 
@@ -112,12 +115,12 @@ interface Target {
     Optional<List<KeyValue>> listedAfter(byte[] last) throws InterruptedException;
 
     /**
-     * Finishes the migration by opening the keyspace to clients. Does nothing unless the keyspace matches both
-     * {@code at} and {@code leases}.
+     * Finishes the migration by opening the keyspace to clients. Does nothing unless {@code at} and {@code leases}
+     * equal the keyspace's own record of what it has received, so that an incomplete copy is never opened.
      *
      * @param at the position in etcd's history of the last change that the caller copied
      * @param leases the number of leases that the caller copied
-     * @param auth the users and roles; see {@link Accounts#encoded}
+     * @param auth etcd's users and roles, to be stored in the keyspace; see {@link Accounts#encoded}
      */
     Status cutOver(long source, Position at, int leases, byte[] auth) throws InterruptedException;
 

@@ -46,7 +46,10 @@ final class TimelineChart {
     private final long columnMs;
     private final long fromMs;
     private final List<String> versions;
-    /** Lifecycle transitions by process name, in the order of the chart's rows: stores, then coordinators. */
+    /**
+     * The phase changes of each process (starting, catching up, stopping, down and so on), by process name and in the
+     * order of the chart's rows: stores, then coordinators.
+     */
     private final Map<String, List<PhaseChange>> lanes;
 
     /** Creates a chart. The timeline must have at least one sample. */
