@@ -46,9 +46,9 @@ final class LeaseCalls {
     /**
      * Captures the keyspace and credentials of an HTTP request that uses leases.
      *
-     * <p>Throws {@code invalid_argument} for the keys served at {@code /v1/kv}, as opposed to those of a separate
-     * keyspace. Their ETags are not etcd revisions, so a put with a lease, which runs as an etcd transaction, could not
-     * check {@code If-Match}.
+     * <p>Throws {@code invalid_argument}, for every lease call, if the request addresses the keys of {@code /v1/kv}. A
+     * put with a lease runs as an etcd transaction, which compares etcd revisions. The ETags of {@code /v1/kv} are
+     * numbered differently, so the transaction could not check {@code If-Match}.
      */
     LeaseCalls(HttpServerRequest request, KeyScope scope) {
         if (scope.keyspace().isKeyTable()) {
@@ -107,8 +107,8 @@ final class LeaseCalls {
     private Future<ByteString> admitAndSend(Method method, Message request) {
         backend.permit(caller, request);
         Checks.check(request);
-        // Lease renewals are admitted here, separately from the keyspace's ordinary request limits. All other calls
-        // have already passed admission control during routing (KeyScopes.admit).
+        // Lease renewals have their own rate and concurrency limits, checked here, so that other traffic cannot crowd
+        // them out. All other calls passed the keyspace's ordinary limits during routing (KeyScopes.admit).
         Runnable end = method == Method.LEASE_KEEP_ALIVE ? backend.load().keepAlive() : () -> {};
         return backend.ask(method, request, caller).onComplete(done -> end.run());
     }
@@ -147,8 +147,8 @@ final class LeaseCalls {
                         ErrorCode.VALUE_TOO_LARGE,
                         "the value is too large for a put with a lease. Nothing was changed");
             case NO_SPACE -> noSpace(request);
-            // NOT_FINALIZED: the leader does not know yet that the cluster upgrade that enables this call is finalized.
-            // This store verified that before accepting the request, so the error is temporary and retryable.
+            // NOT_FINALIZED: the leader has not yet learned that `ashlar finalize` enabled this call after an upgrade.
+            // This store saw the call enabled before accepting it, so the error is temporary and retryable.
             case NO_LEADER, NOT_FINALIZED -> Failure.expired(Replicas.KEYSPACES).httpError();
             case TIMEOUT ->
                 method == Method.LEASE_TIME_TO_LIVE

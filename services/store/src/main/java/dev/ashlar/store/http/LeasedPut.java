@@ -28,9 +28,10 @@ import dev.ashlar.store.kv.command.Precondition;
  */
 record LeasedPut(LeaseCalls calls, long lease) {
     /**
-     * Parses the lease ID of a put. Throws an {@link ApiException} if the ID is invalid, or if the put cannot have a
-     * lease: the put must have no idempotency key, and must address a keyspace ({@code /v1/keyspaces/{name}}) that does
-     * not share its keys with {@code /v1/kv}.
+     * Parses the lease ID of a put, or throws an {@link ApiException} if it is invalid. Also throws if the put has an
+     * idempotency key or addresses the keys of {@code /v1/kv} (also served as keyspace {@code default} in a one-shard
+     * cluster). A put with a lease runs as an etcd transaction, which supports neither idempotency keys nor the ETags
+     * of {@code /v1/kv}.
      */
     static LeasedPut of(HttpServerRequest request, KeyScope scope, String id) {
         LeaseCalls calls = new LeaseCalls(request, scope);

@@ -42,7 +42,10 @@ final class PendingRequest extends Deadlines.Entry {
     private final String key;
     private final int shard;
     private Optional<WaitingRead> waiting = Optional.empty();
-    /** Reservation in the memory budget for a large response. Released once the request responds or is suspended. */
+    /**
+     * Reservation in the memory budget for a large response. Released once the response is sent, or once a long poll
+     * discards the response to wait for a change.
+     */
     private Optional<Reservation> memory = Optional.empty();
 
     private boolean responded;
@@ -109,8 +112,8 @@ final class PendingRequest extends Deadlines.Entry {
     }
 
     /**
-     * Returns a copy of this request that has not responded yet. A long poll needs a copy for each read of its key,
-     * since withholding a response uses up an instance.
+     * Returns a fresh copy of this request, for a long poll's next read of its key. Each instance can respond only
+     * once, and suspending the poll ({@link #parks}) counts as its response.
      */
     PendingRequest again() {
         return new PendingRequest(request, context, keyspace, key, shard);
@@ -121,8 +124,9 @@ final class PendingRequest extends Deadlines.Entry {
     }
 
     /**
-     * Suspends a long poll until its key changes or its wait times out, if the status means "still unchanged" (304) or
-     * "still missing" (404). Returns true if suspended; the response is then left to a copy made by {@link #again}.
+     * Suspends a long poll until its key changes or its wait times out, if the response about to be sent has the status
+     * 304 (still unchanged) or 404 (still missing). Returns true if suspended: the caller must then send nothing, and a
+     * copy of this request ({@link #again}) responds later.
      */
     boolean parks(int status) {
         if (responded || waiting.isEmpty() || !waiting.get().parks(status)) {

@@ -131,8 +131,8 @@ class PlainRequests implements Shortcut.FastPath {
 
     /**
      * A GET of one key that bypasses the Vert.x router. It counts towards the store's limit on concurrent HTTP requests
-     * until it ends, exactly once: by responding with the value, or by falling back to the router, for example because
-     * the key is missing or has a TTL.
+     * until it ends. It must end exactly once: either by responding with the value, or by falling back to the router,
+     * for example because the key is missing or has a TTL.
      */
     private final class Get {
         private final Channel channel;

@@ -41,8 +41,8 @@ import dev.ashlar.store.replica.Replicas;
  *   <li>A voting follower gets the read index from the leader, and then reads locally. It forwards the read if that
  *       fails, or if the key has a TTL, since only the leader has the clock against which keys expire.
  *   <li>Any other store forwards the read.
- *   <li>A stale read needs only a local voter that is fresh enough. Without a local voter it is forwarded, since a
- *       replica that is still catching up may lack old keys.
+ *   <li>A stale read needs only a local voting replica that is fresh enough. A store without a voting replica forwards
+ *       the read, since a non-voting replica is still catching up and may lack even old keys.
  * </ol>
  */
 @Singleton
@@ -103,9 +103,9 @@ public class Reads {
     }
 
     /**
-     * Adapts reads to {@code LeaderClient}, which routes requests to a shard's leader. Each read is forwarded on its
-     * own, as a copy of the client's HTTP request, since its response may be large. The result is the other store's
-     * response to relay, or empty if this store served the read and responds to the client directly.
+     * Tells {@code LeaderClient} how to serve a read locally or forward it to the shard's leader. A read is forwarded
+     * as a copy of the client's HTTP request, and never batched, since its response may be large. A read's result is
+     * the leader's response to relay, or empty if this store served the read and responds to the client directly.
      */
     private final class ReadProtocol implements Protocol<Read, Optional<Forwarded.Answered>> {
         @Override
@@ -147,7 +147,8 @@ public class Reads {
     /**
      * Tries to serve a read from the local replica. Returns empty if no attempt is possible, for example without a
      * replica of the shard. Otherwise the future says whether the attempt served the read: it is false if, for example,
-     * the read index request fails, or a follower finds that the key has a TTL.
+     * the read index request fails, or a follower finds that the key has a TTL (only the leader's clock can tell
+     * whether the key has expired).
      */
     private Optional<Future<Boolean>> serveHere(Read read) {
         Replica replica = replicas.of(read.exchange().shard());
@@ -173,9 +174,9 @@ public class Reads {
     }
 
     /**
-     * Whether this replica is a leader that was known to be up to date less than three heartbeat intervals ago. That
-     * age is normal while heartbeats await acknowledgement. If it exceeds a read's {@code max_staleness}, the caller
-     * therefore makes the read linearizable instead of refusing it.
+     * Whether this replica is a leader whose staleness, {@code ageMs}, is under three heartbeat intervals, as is normal
+     * while heartbeats await acknowledgement. A replica usually refuses a read whose {@code max_staleness} it exceeds;
+     * such a leader serves it as a linearizable read instead.
      */
     private boolean isBetweenHeartbeats(Replica replica, long ageMs) {
         return replica.leads() && ageMs < 3 * heartbeatMs;

@@ -22,8 +22,9 @@ record RequestHead(
     private static final int LENGTH_DIGITS_MAX = 9;
 
     /**
-     * Headers of clients, proxies and tracers that never change the response to a GET. A request may have these and
-     * still bypass Netty's HTTP decoder; an unknown header rules that out. A name that ends with a hyphen is a prefix.
+     * Headers of clients, proxies and tracers that never change the response to a GET. The fast path for simple GETs
+     * ({@link Shortcut}) ignores them, but leaves a request with an unknown header to Netty's HTTP decoder. A name that
+     * ends with a hyphen is a prefix.
      */
     private static final List<String> IGNORED = List.of(
             "user-agent",

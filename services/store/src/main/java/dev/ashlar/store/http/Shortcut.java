@@ -118,9 +118,10 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Prepares the Netty pipeline, or returns false if it lacks the HTTP/1.1 codec. Adds a {@link ResponseEndDetector},
-     * which keeps responses in order. Moves the idle timeout ahead of this {@code Shortcut}, so that requests that
-     * bypass the codec also reset the timeout.
+     * Prepares the Netty pipeline for this handler's fast path, which serves simple GETs without the HTTP/1.1 codec.
+     * Returns false if the pipeline lacks that codec. Adds a {@link ResponseEndDetector}, so that the fast path can
+     * stay off until a regular response has ended, and never overtakes one. Moves the idle timeout ahead of this
+     * handler, so that fast path requests also reset it.
      */
     private boolean begin(ChannelHandlerContext own) {
         ChannelPipeline pipeline = own.pipeline();
@@ -210,7 +211,7 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
 
     /**
      * A request in flight that has bypassed Netty's HTTP decoder. Keeps the raw bytes to replay them to the decoder if
-     * the request needs regular handling after all, for example because its key is missing.
+     * the request needs regular handling after all, for example because the requested key does not exist.
      */
     private final class Taken implements Reply {
         private final byte[] request;

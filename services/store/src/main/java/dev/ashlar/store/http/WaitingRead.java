@@ -54,9 +54,9 @@ final class WaitingRead {
     /**
      * Starts a long poll.
      *
-     * @param once reads the key for the first time, under the ordinary request timeout, which is already running
-     * @param reader reads the key again after each change, and when the wait times out; unlike {@code once}, it must
-     *     start a new request timeout and check the client's token again
+     * @param once the reader for the first read of the key, whose request timeout is already running
+     * @param reader the reader for later reads: after each change, and when the wait times out. It must start a new
+     *     request timeout, since a timeout covers one read and not the wait, and check the client's token again
      */
     static void start(
             Vertx vertx, Changes changes, PendingRequest first, ReadOptions options, Reader once, Reader reader) {

@@ -33,7 +33,10 @@ public class Writes {
     private final CommandProtocol commands;
     private final Membership membership;
 
-    /** The request, lease and start time of a write, which this store keeps when it retries a conditional write. */
+    /**
+     * The state shared by all attempts at a write: the HTTP request, the lease, and the start time that limits retries.
+     * A write may take several attempts if, for example, {@code If-Match} lists several revisions.
+     */
     private record Write(PendingRequest exchange, Optional<LeasedPut> leased, long beganNanos) {}
 
     @Inject
@@ -123,8 +126,9 @@ public class Writes {
         if (exchange.hasResponded()) {
             return;
         }
-        // The failed Raft command could check only one revision, but the headers may allow several, as in If-Match:
-        // "5", "7". Retry the write if they allow the key's current revision.
+        // The write failed its precondition. A Raft command checks only one revision, but the headers may allow
+        // several, as in If-Match: "5", "7". If they allow the key's current revision, retry with that one as the
+        // precondition.
         Optional<Precondition> another = Conditions.of(exchange.request()).preconditionAt(failed.currentRevision());
         if (another.isPresent()) {
             if (System.nanoTime() - write.beganNanos() < TimeUnit.MILLISECONDS.toNanos(Limits.WRITE_TIMEOUT_MS)) {

@@ -177,7 +177,10 @@ public final class Session {
                 .build();
     }
 
-    /** Creates a Java client that retries each call for up to {@code timeoutMs}, even if no store is reachable. */
+    /**
+     * Creates a Java client. Its calls retry for up to {@code timeoutMs}, and do not fail early when no store is
+     * reachable.
+     */
     public AshlarClient client(long timeoutMs) {
         return AshlarClient.builder()
                 .connection(connection(endpoints(), timeoutMs))

@@ -34,8 +34,9 @@ final class BatchItem {
     /**
      * Parses one item of a batch into a put or delete command.
      *
-     * @param absent the precondition for a put with {@code "absent": true}: normally {@code ABSENT}, or
-     *     {@code RESTORED} in a restore, which may create keys even while clients' access is blocked
+     * @param absent the precondition for a put with {@code "absent": true}: {@code ABSENT} or {@code RESTORED}. Both
+     *     require that the key does not exist. {@code RESTORED} marks the put as part of a backup restore, so it is
+     *     accepted while the restore blocks ordinary writes
      */
     static CommandCall parse(JsonFields item, Optional<FencingToken> fence, Precondition absent) {
         String key = item.text("key");

@@ -265,8 +265,8 @@ public class BatchRoute {
                 return;
             }
             if (!begun && JsonFields.isWide(line)) {
-                // The body looks like UTF-16 or UTF-32, which cannot be split into lines at a line feed byte. Nothing
-                // has been written yet, so the request can still be refused as a whole.
+                // The batch has one item per line, but looks like UTF-16 or UTF-32, which cannot be split at line feed
+                // bytes. No item has been applied yet, so the request can still be refused as a whole.
                 over();
                 response.setChunked(false);
                 calls.fail(

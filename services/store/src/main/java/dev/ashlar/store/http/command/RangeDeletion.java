@@ -99,8 +99,8 @@ public class RangeDeletion {
 
         @Override
         public void failed(int shard, ApiException problem) {
-            // RangeParts reports a possibly partial deletion as TIMEOUT, or as INVALID_ARGUMENT if a retry cannot help,
-            // so record both in the audit log. Any other error means that no key was deleted.
+            // Audit every request that may have deleted keys. A deletion can fail after some of its Raft commands
+            // succeeded; the error is then TIMEOUT or INVALID_ARGUMENT. Any other error means that no key was deleted.
             if (problem.code() == ErrorCode.TIMEOUT || problem.code() == ErrorCode.INVALID_ARGUMENT) {
                 audit.rangePerhapsDeleted(actor, keyspace, range);
             }

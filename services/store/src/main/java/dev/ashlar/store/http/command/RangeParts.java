@@ -16,10 +16,10 @@ import dev.ashlar.store.kv.command.KvResult;
  *
  * <ol>
  *   <li>A shard gets its parts in sequence, and each part begins where the previous one ended.
- *   <li>If the request has an idempotency key, each part gets its own, derived from the request's and from the part's
- *       start. So a repeated request gets the original result of each finished part, and deletes the rest. It does not
- *       delete data that was written to a shard after the first attempt reached that shard (promise S4 in
- *       docs/architecture.md).
+ *   <li>If the request has an idempotency key, each part gets a distinct idempotency key derived from it. So a repeated
+ *       request gets the original result of each finished part, and deletes the rest. The first part's result records
+ *       the shard's revision, and later parts delete no key above that revision. So a repeated request spares data
+ *       written since the first attempt reached the shard (promise S4 in docs/architecture.md).
  *   <li>If a shard fails, the others continue. The shard's error is the response only if no shard changed anything,
  *       because clients take such an error to mean that nothing was deleted. Otherwise the error is {@code timeout},
  *       and the request may be repeated. The exception is an idempotency key that another request already used: it
@@ -105,10 +105,12 @@ final class RangeParts {
     }
 
     /**
-     * Derives the idempotency key for the next command of a range deletion that takes several commands. It hashes the
-     * previous idempotency key with {@code lastKey}, so the length stays fixed. The hash also includes
-     * {@code boundary}, the revision above which keys are not deleted, so that a later deletion of the same range gets
-     * different idempotency keys.
+     * Derives the idempotency key for the next command of a range deletion, as a fixed-length hash of the arguments.
+     *
+     * @param key the previous command's idempotency key; the first command uses the client's
+     * @param boundary the revision above which keys are not deleted. It distinguishes a later deletion of the same
+     *     range for which the client reuses its idempotency key
+     * @param lastKey the data key at which the previous command stopped
      */
     private static String keyOfNext(String key, long boundary, String lastKey) {
         String text = key + '\n' + boundary + '\n' + lastKey;

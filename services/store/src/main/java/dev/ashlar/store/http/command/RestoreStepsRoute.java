@@ -25,11 +25,12 @@ import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.membership.ClusterMap;
 
 /**
- * Routes that prepare a cluster for restoring a backup, and finish the restore. Each acts on every shard, since a
- * restored key may belong to a different shard than in the backup. All are idempotent.
+ * Routes that prepare a cluster for restoring a backup, and finish the restore. All are idempotent, and act on every
+ * shard, since any shard may receive restored keys.
  *
  * <ul>
- *   <li>{@code POST /v1/revision?above=} raises the revisions of a new cluster above those of the backup.
+ *   <li>{@code POST /v1/revision?above=} raises each shard's revision counter above the backup's revisions, so that the
+ *       new cluster reuses no ETag or fencing token.
  *   <li>{@code PUT /v1/restore} blocks clients' access to the keys, and {@code POST /v1/restore} allows it again.
  * </ul>
  */
@@ -83,8 +84,9 @@ public class RestoreStepsRoute {
                 json.writeNumberField("revision", revision);
             }));
         };
-        // Block or unblock clients on shard 0 first, so that its refusal leaves all shards unchanged. Shard 0 stores
-        // the keyspaces' data, and refuses, for example, during a migration from etcd into the default keyspace.
+        // Send the command that blocks or unblocks /v1/kv for a restore to shard 0 first, so that a refusal there
+        // leaves all shards unchanged. Shard 0 also holds the keyspaces' keys, and refuses the command if, for example,
+        // a migration from etcd is still writing to the default keyspace.
         submit(request, 1, closing, shards == 1 ? respond : _ -> submit(request, shards, closing, respond));
     }
 
@@ -93,8 +95,9 @@ public class RestoreStepsRoute {
     }
 
     /**
-     * Submits a restore step, such as raising the revisions, to shards 0 to {@code shards - 1}. Once all have applied
-     * it, calls {@code applied} with the revision of shard 0, for use in the HTTP response.
+     * Submits one step of a backup restore, such as blocking clients' access to the keys, to shards 0 to
+     * {@code shards - 1}. Once all have applied it, calls {@code applied} with the revision of shard 0, for use in the
+     * HTTP response.
      */
     private void submit(HttpServerRequest request, int shards, KvCommand command, LongConsumer applied) {
         commands.submitToAll(

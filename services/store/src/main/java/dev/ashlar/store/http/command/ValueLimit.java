@@ -28,9 +28,9 @@ import dev.ashlar.store.kv.command.TxnOp;
 class ValueLimit {
     /**
      * The first bytes of every batch request that the restore tool sends ({@code KeyWriter}). Restores are exempt from
-     * the value size limit, and are normally recognized by {@code ?restore=true}. That parameter also bypasses the
-     * block on client writes during a full restore, which a restore of only a key prefix must respect. So the tool of
-     * release 0.5.0 omits it for a prefix, and those requests are recognized by these bytes instead.
+     * the value size limit, and these bytes identify those that lack {@code ?restore=true}. The tool, including that of
+     * release 0.5.0, omits the parameter when it restores only a key prefix: a full restore blocks all other writes,
+     * and the parameter would bypass that block.
      */
     private static final byte[] RESTORE_BODY = "{\"items\":[{\"value\":\"".getBytes(StandardCharsets.US_ASCII);
 

@@ -244,8 +244,8 @@ public class ScanRoute {
     }
 
     /**
-     * Encodes a page of scan results as JSON for a store of an earlier release, which does not request the binary
-     * format.
+     * Encodes a page of a local shard's keys as JSON, for another store that is listing keys for its client. Only
+     * stores of earlier releases need JSON; newer ones request a binary encoding ({@code KvFrames}).
      */
     private byte[] json(ScanPage page) {
         try {

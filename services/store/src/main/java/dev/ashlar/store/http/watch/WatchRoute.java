@@ -55,7 +55,10 @@ public class WatchRoute {
     private static final Set<String> PARAMETERS = Set.of("prefix", "key", "from", "keys_only");
     private static final String LAST_EVENT_ID = "Last-Event-ID";
     private static final long RECHECK_MS = 10_000;
-    /** Time for a client to read the last event of its watch, after which its connection is closed. */
+    /**
+     * Time in milliseconds for a client to read the final event after the server ends its watch. The connection is then
+     * closed.
+     */
     private static final long LAST_EVENT_MS = 30_000;
     /**
      * Time for a client whose watch was ended for reading too slowly to read the final event, before its connection is

@@ -9,8 +9,8 @@ import dev.ashlar.bench.load.Outcome;
 import dev.ashlar.bench.load.Payload;
 
 /**
- * Acquires and releases a lock with {@code POST} and {@code DELETE /v1/locks/{name}}. The payload's keys serve as lock
- * names, and each client is a separate owner.
+ * Acquires and releases a lock with {@code POST} and {@code DELETE /v1/locks/{name}}. The benchmark's generated keys
+ * serve as lock names, and each simulated client is a separate owner.
  */
 final class AshlarLockRequests implements Requests {
     private static final byte[] POST = Heads.ascii("POST /v1/locks/");

@@ -76,7 +76,10 @@ final class AshlarTxnRequests implements Requests {
         }
     }
 
-    /** Judges success by the response size, since a transaction whose comparisons failed returns no results. */
+    /**
+     * Counts a transaction as successful only if the response is large enough to hold one result per put. If its
+     * comparisons failed, the status is also 200, but there are no results; that counts as an error.
+     */
     @Override
     public int outcome(Client client, int status, long bodyBytes) {
         if (status != 200) {

@@ -14,7 +14,7 @@ interface Requests {
         return 1;
     }
 
-    /** Upper bound for the number of bytes that {@link #encode} writes for the client's current request. */
+    /** Upper bound for the bytes that {@link #encode} writes for the request a simulated client is about to send. */
     int bytesMax(Client client);
 
     /** Writes the client's current request. {@code member} is the index of the server, for the Host header. */

@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
  * large enough that a storage engine's block seldom contains the same value twice.
  */
 public final class Payload {
-    /** Maximum number of distinct values in one run. */
+    /** Maximum number of random values that a benchmark generates in advance and reuses for its writes. */
     public static final int VALUES_MAX = 1024;
 
     /** Number of keys that one benchmark transaction writes. They are generated so that they hash to the same shard. */

@@ -35,7 +35,10 @@ final class Documents {
      */
     private boolean hasForeignFields;
 
-    /** Detects the format and reads up to the first document. The stream must support {@code mark}. */
+    /**
+     * Detects the format of an export file (JSON Lines, a JSON array or etcdctl's output), and stops reading just
+     * before the first key's JSON object. The stream must support {@code mark}.
+     */
     Documents(InputStream in) throws IOException {
         this.in = in;
         skipByteOrderMark();

@@ -31,7 +31,7 @@ public final class ImportSource implements AutoCloseable {
         YAML,
         NESTED_JSON,
         /**
-         * Input for {@code --flatten}, which accepts YAML or JSON, when the file name does not tell which. It is parsed
+         * The format of a {@code --flatten} input whose file name indicates neither JSON nor YAML. The input is parsed
          * as JSON if it begins with a brace, and as YAML otherwise.
          */
         NESTED

@@ -16,8 +16,8 @@ import dev.ashlar.common.Limits;
 
 /**
  * Validates and counts the keys and values during one read of an {@link ImportSource}. The parsers of all formats pass
- * their items to this class, so all get the same key prefix and checks. Valid items are forwarded to an
- * {@link ImportSource.Sink} and are not kept.
+ * their items to this class, which prepends {@code --prefix} to each key and applies the same checks to every item.
+ * Valid items are forwarded to an {@link ImportSource.Sink} and are not kept.
  */
 public final class Items {
     private static final int ERRORS_MAX = 20;

@@ -40,8 +40,9 @@ final class JsonExport {
     }
 
     /**
-     * Parses an export into {@code items}. Returns true if a closing bracket proves that the export is complete. JSON
-     * Lines have no such end marker, so empty input may also mean that the exporting command failed.
+     * Parses an export into {@code items}. Returns true if a closing bracket proves that the export is complete.
+     * Returns false for JSON Lines, which have no end marker, and for empty input, which may come from either an empty
+     * cluster or a failed export.
      */
     static boolean read(InputStream in, Items items, boolean allowsKeysOnly) throws IOException, InterruptedException {
         Documents documents = new Documents(in);
@@ -161,7 +162,7 @@ final class JsonExport {
         }
     }
 
-    /** Validates an item in the format of {@code ashlar export}. Returns the error message, or null if it is valid. */
+    /** Validates one key's JSON object from {@code ashlar export}. Returns the error message, or null if valid. */
     private static String problem(JsonValue item) {
         if (!item.isObject()) {
             return "not an object such as {\"key\":\"a\",\"text\":\"b\"}";

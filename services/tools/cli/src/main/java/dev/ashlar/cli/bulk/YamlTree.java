@@ -62,7 +62,8 @@ final class YamlTree {
         }
         Matcher oddSpace = ODD_SEPARATOR.matcher(text);
         if (oddSpace.find()) {
-            // Reject a non-breaking space after a colon: YAML would parse "name: value" as a single string.
+            // Reject a non-breaking space (NBSP) after a colon: YAML would parse "name:<NBSP>value" as one string, not
+            // as a key and a value.
             throw new IOException("line " + TextFile.lineAt(text, oddSpace.start())
                     + " has a non-breaking space after its colon; use an ordinary space");
         }

@@ -28,7 +28,8 @@ import dev.ashlar.cli.Terminal;
 record BackupSource(String name, Path file, Backup contents, boolean isTemporary) implements AutoCloseable {
     /**
      * Opens a backup and verifies its integrity. From an S3 folder it takes the newest backup, but skips those that are
-     * empty or come from a partly restored cluster: a replacement cluster is often backed up before it is restored.
+     * empty or come from a partly restored cluster. Scheduled backups add those to the folder if they run on a
+     * replacement cluster before its data is restored.
      *
      * @param argument a file, {@code -} for standard input, {@code s3://BUCKET/KEY} or {@code s3://BUCKET/FOLDER/}
      * @param keyspace the keyspace that the caller needs, or empty for all. Backups in an S3 folder that exclude a
@@ -51,8 +52,8 @@ record BackupSource(String name, Path file, Backup contents, boolean isTemporary
     }
 
     /**
-     * Opens a backup and verifies that the file is intact. From an S3 folder it always takes the newest backup, even
-     * one that a restore would skip for having no keys or only part of the cluster's data.
+     * Opens a backup and checks its integrity, for the command that verifies backups. From an S3 folder it always takes
+     * the newest backup, even an empty or incomplete one, so that an older backup cannot hide a problem.
      */
     static BackupSource newest(String argument, Terminal terminal) throws IOException {
         return open(argument, terminal, _ -> Optional.empty());

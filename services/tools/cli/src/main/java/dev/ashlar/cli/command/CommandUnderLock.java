@@ -95,7 +95,8 @@ final class CommandUnderLock {
             try {
                 return stopReason.get(spare.toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException perhapsRenewed) {
-                // The lock is now close to expiry, unless it was renewed in the background. Check its TTL again.
+                // The wait timed out, so only a third of the lock's TTL is left, unless the lock was renewed in the
+                // background. Check the remaining time again.
             } catch (ExecutionException never) {
                 throw new IllegalStateException(never);
             }

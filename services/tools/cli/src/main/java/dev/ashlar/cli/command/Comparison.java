@@ -28,8 +28,8 @@ final class Comparison {
     }
 
     /**
-     * Summary of a value in the import file or the cluster: its SHA-256 hash, size and first characters.
-     * {@code contentType} is empty if the file specifies none.
+     * Summary of a value, used to compare an import file with the cluster: its SHA-256 hash, size and first characters.
+     * {@code contentType} is the type stored in the cluster or given in the file; empty if the file gives none.
      */
     record Value(String hash, int bytes, String preview, String contentType, boolean expires) {
         static Value of(byte[] value, String contentType, boolean expires) {
