@@ -228,7 +228,7 @@ public final class BodyReader {
             if (length == 0) {
                 // A body of unknown length has outgrown its memory reservation. Release the reservation before waiting
                 // for a larger one, so that two uploads cannot block each other. Meanwhile, the bytes already received
-                // count against an allowance that is set aside for requests waiting for a reservation.
+                // count against the memory budget for watches and locks instead of the one for request bodies.
                 memory.resize(0);
             }
             await((long) copies * (length == 0 ? bytesMax : length) - memory.amount(), rest -> {

@@ -170,10 +170,10 @@ public class KeyScopes {
     }
 
     /**
-     * Returns the {@link KeyspaceRef} by which commands and reads address the keyspace with this numeric ID. Call this
-     * only after the access filter has accepted the request: with token authentication on, the result carries a "token
-     * checked" flag, which exempts the request from the keyspace's etcd user authentication. The keys of {@code /v1/kv}
-     * have no keyspace ID; use {@code KeyspaceRef.KEY_TABLE} for them.
+     * Returns the {@link KeyspaceRef} that directs a read or write to the keyspace with this numeric ID; not for the
+     * keys of {@code /v1/kv}. Call this only after the request's bearer token was accepted. If the store requires
+     * tokens, the reference marks the request as authorized, so it is served even by a keyspace that otherwise demands
+     * a user and password ({@code etcdctl auth enable}).
      */
     public KeyspaceRef reference(int number) {
         return new KeyspaceRef(number, access.isOn());

@@ -110,8 +110,9 @@ final class CurrentTrust extends X509ExtendedTrustManager implements ResumableX5
     }
 
     /**
-     * Invalidates cached TLS 1.2 sessions with client certificates, so that a reconnecting client presents its current
-     * certificate instead of resuming with an outdated one. Called every five seconds. Open connections stay open.
+     * Invalidates every cached TLS 1.2 session that has a client certificate, so that a reconnecting client must
+     * present its certificate again. Called every five seconds. TLS 1.3 sessions with a client certificate are already
+     * invalidated during their handshake. Open connections stay open.
      */
     void endSessions() {
         resumable.removeIf(session -> {

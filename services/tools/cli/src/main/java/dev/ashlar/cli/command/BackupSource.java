@@ -28,15 +28,15 @@ import dev.ashlar.cli.Terminal;
 record BackupSource(String name, Path file, Backup contents, boolean isTemporary) implements AutoCloseable {
     /**
      * Opens a backup and verifies its integrity. From an S3 folder it takes the newest backup, but skips those that are
-     * empty or come from a partly restored cluster. Scheduled backups add those to the folder if they run on a
-     * replacement cluster before its data is restored.
+     * empty or come from a partly restored cluster. Such files appear if a backup job runs on a replacement
+     * cluster before its data is restored.
      *
      * @param argument a file, {@code -} for standard input, {@code s3://BUCKET/KEY} or {@code s3://BUCKET/FOLDER/}
      * @param keyspace the keyspace that the caller needs, or empty for all. Backups in an S3 folder that exclude a
      *     needed keyspace are skipped too
-     * @param isUsed true if the caller will restore or export the backup. If the backup is a RocksDB checkpoint in a
-     *     local file, verifying its data is then left to that step. A copy from S3 or standard input is always verified
-     *     in full here
+     * @param isUsed true if the caller will restore or export the backup. For a local file that holds a RocksDB
+     *     checkpoint, this method then checks only the structure, since the caller verifies the data as it reads it.
+     *     Logical backups, and copies from S3 or standard input, are always verified in full here
      */
     static BackupSource of(String argument, Optional<String> keyspace, boolean isUsed, Terminal terminal)
             throws IOException {

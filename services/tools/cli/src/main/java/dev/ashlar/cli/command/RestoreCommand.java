@@ -37,9 +37,8 @@ public final class RestoreCommand implements Command {
     private static final String ONLY = "--only-keyspace";
     private static final List<String> CONNECTION = List.of("--endpoint", "--context", "--token-file", "--cacert");
     /**
-     * Default of {@code --timeout} for a restore: how long each request is retried. A restore writes in bulk, which can
-     * stall a store's writes. A stalled write times out only after 10 s, so the 15 s default of other commands would
-     * leave too little time to retry it.
+     * Default of {@code --timeout} for a restore: how long each request is retried. A store times out a stalled write
+     * only after 10 s, so the 15 s default of other commands would leave too little time to retry it.
      */
     private static final long TIMEOUT_MS = 60_000;
 
