@@ -23,7 +23,7 @@ import dev.ashlar.common.Limits;
  * <ol>
  *   <li>Both files are read every two seconds, and parsed only if their contents have changed.
  *   <li>If a file is invalid, the previous tokens stay in effect, so that a mistake in a Secret cannot lock everybody
- *       out. The error is logged once for each change.
+ *       out. An error is logged once, however long it lasts.
  * </ol>
  *
  * <p>{@link #tokens} and {@link #peerToken} are thread-safe.
@@ -39,8 +39,7 @@ public final class TokenFiles implements AutoCloseable {
     private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("token-files").factory());
     private volatile Current current;
-    private byte[] badClients = {};
-    private byte[] badPeers = {};
+    private String loggedError = "";
 
     private TokenFiles(Path clients, Optional<Path> peers, Current first) {
         this.clients = clients;
@@ -87,22 +86,19 @@ public final class TokenFiles implements AutoCloseable {
 
     /** Reloads the token files if their contents have changed. */
     synchronized void reload() {
-        byte[] clientsFile = {};
-        byte[] peersFile = {};
         try {
-            clientsFile = bytes(clients);
-            peersFile = peers.isPresent() ? bytes(peers.get()) : new byte[0];
-            if (Arrays.equals(clientsFile, current.clientsFile()) && Arrays.equals(peersFile, current.peersFile())) {
-                return;
+            byte[] clientsFile = bytes(clients);
+            byte[] peersFile = peers.isPresent() ? bytes(peers.get()) : new byte[0];
+            if (!Arrays.equals(clientsFile, current.clientsFile()) || !Arrays.equals(peersFile, current.peersFile())) {
+                current = parse(clients, clientsFile, peers, peersFile);
+                LOG.info("the tokens have been read again");
             }
-            current = parse(clients, clientsFile, peers, peersFile);
-            LOG.info("the tokens have been read again");
+            loggedError = "";
         } catch (BadTokenFileException bad) {
-            if (!Arrays.equals(clientsFile, badClients) || !Arrays.equals(peersFile, badPeers)) {
-                LOG.error("the new tokens cannot be used, keeping the old ones: {}", bad.getMessage());
+            if (!loggedError.equals(bad.getMessage())) {
+                loggedError = bad.getMessage();
+                LOG.error("the new tokens cannot be used, keeping the old ones: {}", loggedError);
             }
-            badClients = clientsFile;
-            badPeers = peersFile;
         }
     }
 

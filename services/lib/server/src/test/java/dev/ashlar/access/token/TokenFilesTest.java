@@ -5,6 +5,9 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +53,28 @@ class TokenFilesTest {
             Files.delete(dir.resolve("tokens"));
             files.reload();
             assertThat(files.tokens().find("new")).isPresent();
+        }
+    }
+
+    @Test
+    void logsOneErrorEachTimeTheFileDisappears() throws Exception {
+        String tokens = client("x", "\"role\":\"admin\"");
+        List<LogRecord> logged = new CopyOnWriteArrayList<>();
+        Logger logger = Logger.getLogger(TokenFiles.class.getName());
+        logger.setFilter(logged::add);
+        try (TokenFiles files = open(tokens)) {
+            for (int losses = 1; losses <= 2; losses++) {
+                Files.move(dir.resolve("tokens"), dir.resolve("elsewhere"));
+                files.reload();
+                files.reload();
+                Files.move(dir.resolve("elsewhere"), dir.resolve("tokens"));
+                files.reload();
+
+                assertThat(logged).hasSize(losses);
+                assertThat(logged.getLast().getMessage()).contains("keeping the old ones");
+            }
+        } finally {
+            logger.setFilter(null);
         }
     }
 
