@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -72,14 +73,8 @@ class NewClusterTest {
     @Test
     void devIsReadyWhenItsKeyspacesAre(@TempDir Path directory) throws Exception {
         Path output = directory.resolve("output");
-        List<Object> command =
-                new ArrayList<>(List.of("dev", "--stores", 1, "--coordinators", 1, "--port-offset", DEV_PORT_OFFSET));
-        command.addAll(List.of("--data", directory.resolve("data"), "--keyspace", "shop", "-k", "jobs"));
-        if (Boolean.getBoolean("ashlar.acceptance.native")) {
-            command.add("--native");
-        }
 
-        Process dev = AshlarCli.start(output, command.toArray());
+        Process dev = AshlarCli.start(output, dev(directory, "--keyspace", "shop", "-k", "jobs"));
         try {
             Awaitility.await()
                     .atMost(LocalCluster.WAIT_MAX)
@@ -95,6 +90,32 @@ class NewClusterTest {
                 dev.destroyForcibly().waitFor();
             }
         }
+    }
+
+    @Test
+    void devFailsWhenItsServersCannotStart(@TempDir Path directory) throws Exception {
+        Path output = directory.resolve("output");
+        Map<String, String> noCertificates = Map.of("ASHLAR_TLS_DIR", directory.toString());
+
+        Process dev = AshlarCli.start(noCertificates, output, dev(directory));
+        try {
+            assertThat(dev.waitFor(LocalCluster.WAIT_MAX)).isTrue();
+            assertThat(output).content().contains("died 3 times in a row");
+            assertThat(dev.exitValue()).isEqualTo(3);
+        } finally {
+            dev.destroy();
+        }
+    }
+
+    private static Object[] dev(Path directory, String... options) {
+        List<Object> command =
+                new ArrayList<>(List.of("dev", "--stores", 1, "--coordinators", 1, "--port-offset", DEV_PORT_OFFSET));
+        command.addAll(List.of("--data", directory.resolve("data")));
+        command.addAll(List.of(options));
+        if (Boolean.getBoolean("ashlar.acceptance.native")) {
+            command.add("--native");
+        }
+        return command.toArray();
     }
 
     /** Reads through etcd's port until it serves, and returns the errors that etcd's clients do not retry. */

@@ -29,6 +29,7 @@ public final class DevCluster {
     private final DevOptions options;
     private final DevDirectory directory;
     private final PrintStream out;
+    private volatile boolean hasEnded;
 
     public DevCluster(DevOptions options, DevDirectory directory, PrintStream out) {
         this.options = options;
@@ -59,13 +60,15 @@ public final class DevCluster {
         try {
             supervisor.run(() -> ready(supervisor));
         } finally {
+            hasEnded = true;
             supervisor.stop();
         }
     }
 
     /**
-     * Writes one empty file for each {@code --keyspace}, which tells the stores to create that keyspace. A store
-     * reports ready only once these keyspaces exist, so a container's readiness probe also waits for them.
+     * Writes an empty file named after each {@code --keyspace} into the stores' {@code ASHLAR_KEYSPACES_DIR}. The
+     * stores create a keyspace for each file there, and report ready only once all exist, so a container's readiness
+     * probe also waits for the keyspaces.
      */
     private void declareKeyspaces() throws IOException {
         FileTree.delete(options.keyspacesDir());
@@ -74,8 +77,14 @@ public final class DevCluster {
         }
     }
 
-    /** Shutdown hook that stops the cluster. It exits with 0, since Ctrl-C or SIGTERM is the normal way to stop. */
+    /**
+     * Shutdown hook that stops the cluster. It exits with 0, since Ctrl-C or SIGTERM is the normal way to stop. If an
+     * error has already ended the run, the hook does nothing, so that the process keeps that error's exit code.
+     */
     private void stopAtEnd(Supervisor supervisor) {
+        if (hasEnded) {
+            return;
+        }
         out.println();
         out.println("Stopping; the data stays in " + options.data());
         try {

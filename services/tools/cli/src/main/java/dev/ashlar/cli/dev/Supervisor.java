@@ -21,11 +21,12 @@ import dev.ashlar.launch.Service;
  *
  * <ol>
  *   <li>Starts all processes, and polls every {@value #PROBE_MS} ms until all are ready, every shard has a leader, and
- *       the keyspaces exist.
+ *       the keyspaces named by {@code --keyspace} exist.
  *   <li>When a process dies, prints the last lines of its log and restarts it according to the {@link RestartPolicy}.
  *   <li>{@link #stop}, from any thread, sends SIGTERM to the stores and then to the coordinators, so that stores can
- *       transfer leaderships and report until they exit. The signal is repeated, so that no process waits for the
- *       coordinators' permission to stop. A process that still runs after {@value #STOP_SECONDS_MAX} s is killed.
+ *       transfer leaderships and report to the coordinators until they exit. A second SIGTERM makes each server skip
+ *       its wait until the cluster can stay available without it, since the whole cluster is stopping. A process that
+ *       still runs after {@value #STOP_SECONDS_MAX} s is killed.
  * </ol>
  */
 public final class Supervisor {
@@ -206,7 +207,7 @@ public final class Supervisor {
         return stopping;
     }
 
-    /** Stops all processes and returns when none is left. Safe to call twice and from any thread. */
+    /** Stops all processes and returns when none is left. Thread-safe; further calls return at once. */
     public void stop() throws IOException {
         synchronized (this) {
             if (stopping) {
@@ -214,7 +215,8 @@ public final class Supervisor {
             }
             stopping = true;
         }
-        // The thread in run() needs no interrupt: it wakes when a child process exits, and then sees the stopping flag.
+        // There is no need to interrupt the thread in run(). The calls below stop the child processes; the first exit
+        // wakes that thread, which then sees the stopping flag.
         stop(Service.STORE);
         stop(Service.COORDINATOR);
         guard.close();
