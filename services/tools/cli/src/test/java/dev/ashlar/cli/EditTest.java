@@ -32,6 +32,17 @@ class EditTest {
         assertThat(put.header("Content-type")).isEqualTo("text/plain");
     }
 
+    @Test
+    void aLongKeyIsEditedInAFileWithItsExtension() {
+        store.answers(200, "{\"key\":\"a\",\"revision\":8,\"shard\":0}");
+        String writeOwnName = "sh -c 'echo \"$0\" > \"$0\"'";
+
+        Ran ran = Ran.ashlar(Map.of("EDITOR", writeOwnName), "", "edit", "k".repeat(1000) + ".yaml", "-e", store.url());
+
+        assertThat(ran.exit()).as(ran.err()).isZero();
+        assertThat(store.asked.getLast().body()).endsWith("kkk.yaml");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "--keyspace, team, /v1/keyspaces/team/kv/a?lease=00000000000000ab",

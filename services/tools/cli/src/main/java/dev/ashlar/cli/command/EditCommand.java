@@ -25,6 +25,8 @@ import dev.ashlar.common.syntax.Syntax;
 
 /** {@code ashlar edit}: opens a value in an editor, and writes it back unless the key has changed meanwhile. */
 public final class EditCommand implements Command {
+    private static final int FILE_NAME_CHARS_MAX = 100;
+
     @Override
     public Syntax syntax() {
         return new Syntax("edit", "Change a key in an editor.")
@@ -59,7 +61,7 @@ public final class EditCommand implements Command {
             options = stored.ok()
                     ? replacing(stored, options, given.has("--ttl"))
                     : options.ifAbsent().contentType("text/plain;charset=UTF-8");
-            Path file = Files.createTempFile("ashlar-", "-" + key.replaceAll("[^A-Za-z0-9.]", "-"));
+            Path file = Files.createTempFile("ashlar-", "-" + fileName(key));
             Files.write(file, old);
             byte[] changed = edited(root, file, old);
             if (Arrays.equals(old, changed) && stored.ok()) {
@@ -75,7 +77,8 @@ public final class EditCommand implements Command {
     }
 
     /**
-     * Reads a key, which may be missing. Returns the raw response, since the Java client's entry omits the key's lease.
+     * Reads a key, which may be missing. Returns the raw HTTP response, since the edited key must keep its lease, and
+     * the Java client's {@code get} does not return the lease.
      */
     private static Answer read(Session root, String key) throws InterruptedException {
         try (ApiClient stores = root.stores()) {
@@ -89,8 +92,8 @@ public final class EditCommand implements Command {
 
     /**
      * Returns the options for writing the edited value back if the key's revision is unchanged. A leased key keeps its
-     * lease, so that it still expires, unless the user gave {@code --ttl}. Otherwise the content type is preserved; a
-     * put with a lease cannot store one.
+     * lease, so that it still expires, unless the user gave {@code --ttl}. The content type is preserved only when no
+     * lease is kept, since a put cannot set both.
      */
     private static WriteOptions replacing(Answer stored, WriteOptions options, boolean hasTtl) {
         WriteOptions unchanged = options.ifRevision(stored.revision());
@@ -136,5 +139,14 @@ public final class EditCommand implements Command {
                 && changed[changed.length - 1] == '\n'
                 && (old.length == 0 || old[old.length - 1] != '\n');
         return added ? Arrays.copyOf(changed, changed.length - 1) : changed;
+    }
+
+    /**
+     * Derives a file name from a key, which can be longer than a file system allows. The end of the key is kept, since
+     * editors choose their syntax highlighting by the extension.
+     */
+    private static String fileName(String key) {
+        String name = key.replaceAll("[^A-Za-z0-9.]", "-");
+        return name.substring(Math.max(0, name.length() - FILE_NAME_CHARS_MAX));
     }
 }
