@@ -23,10 +23,21 @@ public final class Client {
      */
     public int step;
 
-    /** The {@link System#nanoTime()} at which the current operation was submitted. */
+    /**
+     * The {@link System#nanoTime()} at which the client began to send its current operation; a retry resets it. While
+     * the client pauses after a failure, the time at which it resumes.
+     */
     public long startNanos;
 
-    /** The connection that carries the operation; set by {@link Target.Lane#submit}, null when idle. */
+    /** The {@link System#nanoTime()} of the current operation's first attempt, which a retry does not reset. */
+    long firstAttemptNanos;
+
+    /** The {@link Outcome} code of this client's most recent failed request. */
+    int lastFailure;
+
+    /**
+     * The connection for this client's request in flight, or null if it has none. Set by {@link Target.Lane#submit}.
+     */
     public Link link;
 
     /** Creates an idle client. */

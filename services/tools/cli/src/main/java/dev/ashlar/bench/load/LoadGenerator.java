@@ -23,7 +23,7 @@ public final class LoadGenerator {
         this.observer = observer;
     }
 
-    /** Creates a load generator that picks keys uniformly at random, without a callback for finished operations. */
+    /** Creates a load generator that picks keys uniformly at random, and reports only the totals of a run. */
     public LoadGenerator(Payload payload) {
         this(payload, new KeyChoice.Uniform(payload.keyCount()), Observer.NONE);
     }
@@ -40,7 +40,7 @@ public final class LoadGenerator {
         }
         target.prepare(payload, spec);
         long start = System.nanoTime();
-        // The LOAD workload has no time limit: it ends when every key is written.
+        // The LOAD workload has no fixed duration: it ends when every key is written.
         boolean all = spec.workload() == Workload.LOAD;
         long from = all ? start : start + spec.warmUp().toNanos();
         long to = all ? Long.MAX_VALUE : from + spec.counted().toNanos();
@@ -70,6 +70,9 @@ public final class LoadGenerator {
         ProcessStat.Usage usage = ProcessStat.sample(serverPids).since(servers);
         for (Thread thread : threads) {
             thread.join();
+        }
+        if (failure.get() instanceof FillException failed) {
+            throw failed;
         }
         if (failure.get() != null) {
             throw new IllegalStateException("a load thread ended early", failure.get());

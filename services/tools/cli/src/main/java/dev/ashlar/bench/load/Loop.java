@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * An event loop: one thread that drives its share of the clients.
+ * An event loop of the load generator: one thread that sends the requests of some of the simulated clients.
  *
  * <ol>
  *   <li>Each client gets an operation, which a {@link Target.Lane} sends.
@@ -31,6 +31,11 @@ public final class Loop implements Runnable {
     private static final long PAUSE_NANOS = 5_000_000;
     private static final long SWEEP_NANOS = 100_000_000;
     private static final int READ_BYTES = 64 << 10;
+
+    /**
+     * How long the LOAD workload, which writes every key once, retries one key, as a multiple of the request timeout.
+     */
+    private static final int RETRY_TIMEOUTS = 3;
 
     private final LoadSpec spec;
     private final Payload payload;
@@ -53,7 +58,10 @@ public final class Loop implements Runnable {
     private int inFlight;
     private int idle;
 
-    /** The state that all event loops of a benchmark run share. */
+    /**
+     * The state shared by all event loops of a benchmark run: settings, test data, measurement interval, and the index
+     * of the next key to write while the store is being filled ({@code sequence}).
+     */
     record Shared(
             LoadSpec spec,
             Payload payload,
@@ -134,6 +142,7 @@ public final class Loop implements Runnable {
         if (outcome == Outcome.OK) {
             next(client, now);
         } else {
+            client.lastFailure = outcome;
             client.startNanos = now + PAUSE_NANOS;
             paused.add(client);
         }
@@ -143,6 +152,7 @@ public final class Loop implements Runnable {
         if (now >= countTo || !choose(client)) {
             idle++;
         } else {
+            client.firstAttemptNanos = now;
             submit(client, now);
         }
     }
@@ -156,14 +166,18 @@ public final class Loop implements Runnable {
 
     /**
      * Resumes a client that paused after a failed operation. The LOAD workload must write every key, so it retries the
-     * same key; other workloads start a new operation.
+     * same key, and fails the run if the error persists. Other workloads start a new operation.
      */
     private void resume(Client client, long now) {
-        if (spec.workload() == Workload.LOAD) {
-            submit(client, now);
-        } else {
+        if (spec.workload() != Workload.LOAD) {
             next(client, now);
+            return;
         }
+        long retryNanos = RETRY_TIMEOUTS * spec.timeout().toNanos();
+        if (Outcome.isDenied(client.lastFailure) || now - client.firstAttemptNanos > retryNanos) {
+            throw new FillException(client.lastFailure);
+        }
+        submit(client, now);
     }
 
     private boolean choose(Client client) {
@@ -182,7 +196,7 @@ public final class Loop implements Runnable {
         return true;
     }
 
-    /** Draws a key that no other client uses, so that locks are uncontended. */
+    /** Picks a random key index that no other simulated client uses, so that clients never compete for a lock. */
     private int ownKey(Client client) {
         return random.nextInt(payload.keyCount() / spec.clients()) * spec.clients() + client.id;
     }
@@ -195,9 +209,10 @@ public final class Loop implements Runnable {
                 next(client, now);
             }
             endTurn();
-            turns();
-            for (Link link : List.copyOf(links)) {
-                link.close(Outcome.IO);
+            try {
+                turns();
+            } finally {
+                List.copyOf(links).forEach(link -> link.close(Outcome.IO));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -20,6 +20,10 @@ public final class Outcome {
 
     private Outcome() {}
 
+    static boolean isDenied(int outcome) {
+        return outcome == 401 || outcome == 403;
+    }
+
     /** Describes an outcome code for reports, such as "timeout" or "http 503". */
     public static String words(int outcome) {
         return switch (outcome) {

@@ -4,6 +4,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
 import dev.ashlar.bench.LoadRun;
+import dev.ashlar.bench.load.FillException;
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
 import dev.ashlar.cli.ExitCode;
@@ -45,6 +46,8 @@ public final class BenchCommand implements Command {
             return ExitCode.OK.number();
         } catch (ParameterException | IllegalArgumentException wrong) {
             throw new CliException(ExitCode.USAGE, String.valueOf(wrong.getMessage()));
+        } catch (FillException failed) {
+            throw new CliException(failed.isDenied() ? ExitCode.REFUSED : ExitCode.UNREACHABLE, failed.getMessage());
         } catch (IllegalStateException unreachable) {
             throw new CliException(ExitCode.UNREACHABLE, unreachable.getMessage());
         }

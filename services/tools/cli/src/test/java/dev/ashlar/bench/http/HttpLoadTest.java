@@ -15,7 +15,10 @@ import java.util.stream.Collectors;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+import dev.ashlar.bench.load.FillException;
 import dev.ashlar.bench.load.LoadGenerator;
 import dev.ashlar.bench.load.LoadResult;
 import dev.ashlar.bench.load.LoadSpec;
@@ -24,6 +27,7 @@ import dev.ashlar.bench.load.Payload;
 import dev.ashlar.bench.load.Workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The generator against a server that behaves well, badly, or not at all. */
 @Timeout(30)
@@ -68,6 +72,20 @@ class HttpLoadTest {
             assertThat(result.counts().errors()).containsEntry(503, 50L);
             assertThat(server.requests).hasValue(100);
             assertThat(failedOnce).contains("PUT /v1/kv/bench/000000000000000049 HTTP/1.1");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"403, PT1H, true", "503, PT0.1S, false"})
+    void loadEndsWhenAKeyIsAlwaysRefused(int status, Duration timeout, boolean isDenied) throws Exception {
+        String refusal = "HTTP/1.1 " + status + " Refused\r\nContent-Length: 0\r\n\r\n";
+        LoadSpec spec = new LoadSpec(Workload.LOAD, 2, Duration.ZERO, Duration.ofSeconds(1), 2, timeout, 7);
+        try (TinyServer server = new TinyServer(line -> new TinyServer.Reply(refusal, false, false));
+                AshlarHttp target = new AshlarHttp("tiny", List.of(server.address()), false, "")) {
+
+            assertThatThrownBy(() -> new LoadGenerator(PAYLOAD).run(target, spec, List.of()))
+                    .isInstanceOf(FillException.class)
+                    .hasFieldOrPropertyWithValue("denied", isDenied);
         }
     }
 
