@@ -17,6 +17,14 @@ public final class MessageStream extends PrintStream {
         super.println(escaped(String.valueOf(message)));
     }
 
+    /** Prints a line of a stack trace, whose message may quote such text too. The line keeps its indentation. */
+    @Override
+    public void println(Object line) {
+        String text = String.valueOf(line);
+        int indentation = (int) text.chars().takeWhile(c -> c == '\t').count();
+        super.println(text.substring(0, indentation) + escaped(text.substring(indentation)));
+    }
+
     /** The text with each control character as its escape in JSON. Escaping twice changes nothing more. */
     public static String escaped(String text) {
         StringBuilder clean = new StringBuilder(text.length());
