@@ -92,7 +92,7 @@ public class AdminResource {
             @PathParam("id") String id, byte[] body, @Context HttpServerRequest request) {
         int shard = (int) Checks.number("the shard", id, 0, 0, Limits.SHARDS_MAX - 1L);
         String to = Checks.name("to", target(body));
-        byte[] valid = ("{\"to\":\"" + to + "\"}").getBytes(StandardCharsets.UTF_8);
+        byte[] valid = json.createObjectNode().put("to", to).toString().getBytes(StandardCharsets.UTF_8);
         return order("/v1/shards/" + shard + "/transfer", valid, request, actor -> orders().transfer(shard, to, actor));
     }
 
