@@ -21,5 +21,5 @@ runs:
         echo "$MAMBA_ROOT_PREFIX/envs/tools/bin" >> "$GITHUB_PATH"
         echo "ETCD=$MAMBA_ROOT_PREFIX/envs/tools/bin/etcd" >> "$GITHUB_ENV"
         sudo apt-get -q update
-        sudo apt-get -q -y install --no-install-recommends mawk original-awk prometheus
+        sudo apt-get -q -y install --no-install-recommends mawk original-awk prometheus zsh
         sudo systemctl stop prometheus

@@ -11,10 +11,12 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** The script of {@code ashlar completion} in a bash, where {@code ashlar} tells what it was asked for. */
+/** The script of {@code ashlar completion} in a shell, with a stand-in for {@code ashlar} that prints names. */
 @DisabledOnOs(OS.WINDOWS)
 class CompletionTest {
     @TempDir
@@ -57,6 +59,37 @@ class CompletionTest {
         assertThat(complete("get user:7:a", "user:7:age")).isEqualTo("age");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"a;touch ran", "a$(touch ran)", "a`touch ran`", "a b", "a'b\"c", "a\\b", "*", "~", "#a"})
+    void aCompletedKeyReachesTheCommandAsOneUnchangedArgument(String key) throws Exception {
+        String completed = complete("get ", key);
+
+        assertThat(output(new ProcessBuilder("bash", "--norc", "-c", "printf '[%s]' " + completed)))
+                .isEqualTo("[" + key + "]");
+        assertThat(folder.resolve("ran")).doesNotExist();
+    }
+
+    @Test
+    void completionContinuesInAFolderWhoseNameWasQuoted() throws Exception {
+        assertThat(complete("get my\\ app\\;/d", "my app;/db")).isEqualTo("my\\ app\\;/db");
+        assertThat(Files.readString(folder.resolve("asked")).strip()).endsWith(" -- my app;/d");
+    }
+
+    @Test
+    void zshCompletesAndQuotesAKey() throws Exception {
+        assumeTrue(new ProcessBuilder("bash", "-c", "command -v zsh").start().waitFor() == 0, "zsh is not installed");
+        Files.writeString(folder.resolve("script"), Ran.ashlar("completion").out());
+        ProcessBuilder zsh = new ProcessBuilder("zsh", "-f", "-c", """
+                source ./script
+                ashlar() { echo "${@: -1};b"; }
+                COMP_LINE='ashlar get a' COMP_POINT=12
+                compgen -F _ashlar
+                """);
+        zsh.environment().put("ZDOTDIR", folder.toString());
+
+        assertThat(output(zsh)).isEqualTo("a\\;b");
+    }
+
     private String complete(String line) throws IOException, InterruptedException {
         return complete(line, "asked");
     }
@@ -72,8 +105,12 @@ class CompletionTest {
                 """);
         bash.environment().put("COMP_LINE", "ashlar " + line);
         bash.environment().put("NAME", name);
+        return output(bash);
+    }
+
+    private String output(ProcessBuilder shell) throws IOException, InterruptedException {
         Process process =
-                bash.directory(folder.toFile()).redirectErrorStream(true).start();
+                shell.directory(folder.toFile()).redirectErrorStream(true).start();
         String completed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(completed).isZero();
         return completed.strip();

@@ -88,6 +88,15 @@ class ManyKeysTest {
                 .isEqualTo("store-0\nstore-1\n");
     }
 
+    @Test
+    void keysWithControlCharactersAreNotCompleted() {
+        store.answers(200, page("", "a\\nforged", "a\\u001b[2J", "ab"));
+
+        assertThat(Ran.ashlar("completion", "--names", "keys", "-e", store.url(), "--", "a")
+                        .out())
+                .isEqualTo("ab\n");
+    }
+
     private static String page(String cursor, String... keys) {
         StringBuilder items = new StringBuilder();
         for (String key : keys) {

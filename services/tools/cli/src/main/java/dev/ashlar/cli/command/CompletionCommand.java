@@ -32,10 +32,14 @@ public final class CompletionCommand implements Command {
           autoload -U +X bashcompinit && bashcompinit
         fi
         _ashlar() {
-          local line="${COMP_LINE:0:COMP_POINT}" command="" words="" names="" cluster="" last="" i
-          local word="${line##* }"
-          # Options that say which cluster is meant are handed on, so that it is the one that is asked for names.
-          for i in $(printf %s "${line%"$word"}"); do
+          local line="${COMP_LINE:0:$COMP_POINT}" command="" words="" names="" cluster="" last="" i
+          # The last word may have escaped spaces. Without -r, read removes its backslashes.
+          local masked="${line//\\\\ /__}" word
+          masked="${masked##* }"
+          local start=$((${#line} - ${#masked}))
+          IFS= read word <<< "${line:$start}"
+          # Options that select a cluster are passed on, so that the names come from that cluster.
+          for i in $(printf %s "${line:0:$start}"); do
             case "$last" in
               -e|--endpoint|-k|--keyspace|--context|--token-file|--cacert)
                 case "$i" in "~/"*) i="$HOME/${i#??}" ;; esac
@@ -66,10 +70,11 @@ public final class CompletionCommand implements Command {
             # Bash replaces only what follows the last colon.
             local before=""
             case "$COMP_WORDBREAKS" in *:*) case "$word" in *:*) before="${word%"${word##*:}"}" ;; esac ;; esac
-            local IFS=$'\\n'
-            for i in $(IFS=' '; ashlar completion --names "$names" --timeout 2 $(printf %s "$cluster") -- "$word" 2>/dev/null); do
-              COMPREPLY+=("${i#"$before"}")
-            done
+            # Other clients choose the keys, so each is quoted before it enters the command line.
+            while IFS= read -r i; do
+              printf -v i %q "${i#"$before"}"
+              COMPREPLY+=("$i")
+            done < <(ashlar completion --names "$names" --timeout 2 $(printf %s "$cluster") -- "$word" 2>/dev/null)
             case "${COMPREPLY[*]-}" in */) type compopt >/dev/null 2>&1 && compopt -o nospace 2>/dev/null ;; esac
           else
             COMPREPLY=($(compgen -W "$words" -- "$word"))
@@ -105,7 +110,10 @@ public final class CompletionCommand implements Command {
         }
         try {
             for (String name : names(root, kind, given.text("WORD", ""))) {
-                root.terminal().out().println(name);
+                // A control character could split the name into two lines, or drive the terminal.
+                if (name.chars().noneMatch(Character::isISOControl)) {
+                    root.terminal().out().println(name);
+                }
             }
             return ExitCode.OK.number();
         } catch (AshlarException nobody) {
