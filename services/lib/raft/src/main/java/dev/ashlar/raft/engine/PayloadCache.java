@@ -7,6 +7,12 @@ import dev.ashlar.raft.wire.Entry;
 
 /** Bounds the memory for payloads of log entries over all groups. The oldest payloads are dropped first. */
 final class PayloadCache {
+    /**
+     * Heap that an entry takes beside its payload: the entry, its position, its reader and the array's header. The cache
+     * keeps these alive after the log is truncated, and they outweigh the payload of a small write.
+     */
+    private static final int ENTRY_OVERHEAD_BYTES = 128;
+
     private final long bytesMax;
     private final Deque<Entry> entries = new ArrayDeque<>();
     private long bytes;
@@ -18,10 +24,10 @@ final class PayloadCache {
     /** Adds the payload of an entry that is written to the log. */
     void add(Entry entry) {
         entries.add(entry);
-        bytes += entry.payloadBytes();
+        bytes += ENTRY_OVERHEAD_BYTES + entry.payloadBytes();
         while (bytes > bytesMax) {
             Entry oldest = entries.poll();
-            bytes -= oldest.payloadBytes();
+            bytes -= ENTRY_OVERHEAD_BYTES + oldest.payloadBytes();
             oldest.dropPayload();
         }
     }
