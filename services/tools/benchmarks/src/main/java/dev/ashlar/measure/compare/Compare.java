@@ -45,7 +45,9 @@ public final class Compare implements Callable<Integer> {
             split = ",",
             defaultValue =
                     "put,list:16,update:64,objects:16,get:64,connect:16,watch:100,http-put:64,http-get:64,proxied-get:64",
-            description = "WORKLOAD:CLIENTS, or a workload alone, which runs with each number of --clients")
+            description = "WORKLOAD:CLIENTS, or a workload alone, which runs with each number of --clients."
+                    + " Beside those of docs/benchmarks.md, and without TLS: mixed, txn, lock, load, http-mixed,"
+                    + " http-txn, http-lock")
     List<String> workloads;
 
     @Option(names = "--clients", split = ",", defaultValue = "1,16,64,256")
