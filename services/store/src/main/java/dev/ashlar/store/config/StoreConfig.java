@@ -96,7 +96,7 @@ public interface StoreConfig {
     @WithDefault("67108864")
     long walSegmentBytes();
 
-    /** Payloads of log entries held in memory, in bytes. Default: a share of the heap, see {@link StoreMemory}. */
+    /** Cache of recent log entries, in bytes. Default: a share of the heap, see {@link StoreMemory}. */
     OptionalLong logCacheBytes();
 
     /** Interval between heartbeats of a leader to its followers, in milliseconds. */

@@ -94,7 +94,7 @@ public class StoreMemory {
         return memtableBytes;
     }
 
-    /** Payloads of log entries held in memory, in bytes. */
+    /** Cache of recent log entries, in bytes. */
     public long logCacheBytes() {
         return logCacheBytes;
     }
