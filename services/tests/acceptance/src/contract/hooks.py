@@ -154,7 +154,7 @@ def refusals_say_when(ctx, response, case):
 def filter_failure(context, failure, case, response):
     kind = type(failure).__name__
     operation = (case.operation.definition.raw or {}).get("operationId", "")
-    excuse = excuse_of(kind, operation.removesuffix("InKeyspace"), case, response)
+    excuse = excuse_of(failure, operation.removesuffix("InKeyspace"), case, response)
     if excuse:
         counts["excused"][excuse] += 1
     else:
@@ -169,8 +169,9 @@ def has_bare_flag(case, response):
                if parameter.get("schema", {}).get("$ref", "").endswith("/Flag"))
 
 
-def excuse_of(kind, operation, case, response):
+def excuse_of(failure, operation, case, response):
     """Why a finding is none; empty for one that is."""
+    kind = type(failure).__name__
     if refused_unread(response):
         return "refused unread"
     # A value is answered with the Content-Type that it was written with, media type or not.
@@ -178,7 +179,8 @@ def excuse_of(kind, operation, case, response):
             "MalformedMediaType", "ContentDeserializationError", "UndefinedContentType"):
         return "the Content-Type of a value"
     # On a fast machine, the invalid tokens of this check exceed the limit on failed logins. They are still refused.
-    if kind == "IgnoredAuth" and response.status_code == 429 and "too many invalid tokens" in response.text:
+    # Only the failure has the status of that refusal: `response` belongs to the request with the valid token.
+    if kind == "IgnoredAuth" and re.search(r"got `429 .*\(invalid credentials provided\)$", failure.message):
         return "throttled logins"
     if kind == "AcceptedNegativeData" and has_bare_flag(case, response):
         return "a bare flag is true"
