@@ -84,7 +84,7 @@ test-old-release: build
 	$(CLEAR_REPORTS)
 	$(call release_in,ASHLAR_OLD_RELEASE,2d789bd5) && $(call release_in,ASHLAR_RELEASE_0_2,a94f0ffe) && \
 	  $(call release_in,ASHLAR_RELEASE_0_3,d01e7e21) && $(call release_in,ASHLAR_RELEASE_0_4,d5d54322) && \
-	  $(call tagged,old-release,$(if $(MIGRATION_MIB),-Dashlar.migration.mib=$(MIGRATION_MIB)))
+	  $(call release_in,ASHLAR_RELEASE_0_5,fd8f626f) && $(call tagged,old-release,$(if $(MIGRATION_MIB),-Dashlar.migration.mib=$(MIGRATION_MIB)))
 
 # MODULE is a module, or one of the packages that share a module.
 MODULE_OF_access := server

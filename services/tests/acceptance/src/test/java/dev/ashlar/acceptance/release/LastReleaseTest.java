@@ -11,6 +11,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.Http;
@@ -72,22 +74,15 @@ class LastReleaseTest {
         upgradeWithinTheFormat(Release.LAST);
     }
 
-    @Test
-    @Tag("old-release")
-    void upgradeThatSkipsAReleaseAndRollbackKeepServing() throws Exception {
-        upgradeWithinTheFormat(Release.V0_4);
+    static List<Release> olderReleases() {
+        return List.of(Release.V0_5, Release.V0_4, Release.V0_3, Release.V0_2);
     }
 
-    @Test
+    @ParameterizedTest
+    @MethodSource("olderReleases")
     @Tag("old-release")
-    void upgradeThatSkipsTwoReleasesAndRollbackKeepServing() throws Exception {
-        upgradeWithinTheFormat(Release.V0_3);
-    }
-
-    @Test
-    @Tag("old-release")
-    void upgradeThatSkipsThreeReleasesAndRollbackKeepServing() throws Exception {
-        upgradeWithinTheFormat(Release.V0_2);
+    void upgradeThatSkipsReleasesAndRollbackKeepServing(Release release) throws Exception {
+        upgradeWithinTheFormat(release);
     }
 
     /** Both versions write the newest data format, so the same log must give them the same rows. */

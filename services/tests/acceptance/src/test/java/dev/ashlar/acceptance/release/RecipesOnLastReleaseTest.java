@@ -20,21 +20,30 @@ import static dev.ashlar.acceptance.release.MixedCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** An application may get the new Java client before its cluster is upgraded. */
-@Tag("release")
 class RecipesOnLastReleaseTest {
-    private static final Settings RELEASED = new Settings() {
-        @Override
-        public void apply(String name, Map<String, String> environment) {}
-
-        @Override
-        public Programs build() {
-            return Release.LAST.services();
-        }
-    };
+    @Test
+    @Tag("release")
+    void theRecipesWork() {
+        checkRecipes(Release.LAST);
+    }
 
     @Test
-    void theRecipesWork() {
-        try (LocalCluster cluster = LocalCluster.start("recipes-release", new ClusterSize(1, 1, 1), RELEASED)) {
+    @Tag("old-release")
+    void theRecipesWorkOnStoresThatIgnoreFences() {
+        checkRecipes(Release.V0_5);
+    }
+
+    private static void checkRecipes(Release release) {
+        Settings released = new Settings() {
+            @Override
+            public void apply(String name, Map<String, String> environment) {}
+
+            @Override
+            public Programs build() {
+                return release.services();
+            }
+        };
+        try (LocalCluster cluster = LocalCluster.start("recipes-release", new ClusterSize(1, 1, 1), released)) {
             String url = cluster.stores().getFirst().ports().url();
             eventually("the keyspace", () -> new Http(url, "")
                     .send("PUT", "/v1/keyspaces/team", "")

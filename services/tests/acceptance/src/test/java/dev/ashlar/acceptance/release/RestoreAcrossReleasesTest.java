@@ -52,8 +52,16 @@ class RestoreAcrossReleasesTest {
     @ParameterizedTest(name = "begun by an old store: {0}, by an old command line: {1}")
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
     @Tag("old-release")
-    void theReleaseBeforeTheLastResumesToo(boolean isOldStore, boolean isOldCli) throws Exception {
+    void aReleaseThatCannotCountResumesToo(boolean isOldStore, boolean isOldCli) throws Exception {
         release = Release.V0_4;
+        interruptAndResume(isOldStore, isOldCli);
+    }
+
+    @ParameterizedTest(name = "begun by an old store: {0}, by an old command line: {1}")
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    @Tag("old-release")
+    void aReleaseWithoutCheckpointsResumesToo(boolean isOldStore, boolean isOldCli) throws Exception {
+        release = Release.V0_5;
         interruptAndResume(isOldStore, isOldCli);
     }
 
@@ -72,7 +80,7 @@ class RestoreAcrossReleasesTest {
             Ran resumed = ashlar(!isOldCli, http.url(), "restore", "--resume", archive.backup());
 
             succeeds(resumed);
-            boolean countsKeys = release.equals(Release.LAST);
+            boolean countsKeys = release.equals(Release.LAST) || release.equals(Release.V0_5);
             assertThat(resumed.output().contains("unverified"))
                     .as(resumed.output())
                     .isEqualTo(isOldCli && !isOldStore && !countsKeys);
@@ -86,9 +94,9 @@ class RestoreAcrossReleasesTest {
             Path again = directory.resolve("again.backup");
             succeeds(ashlar(!isOldCli, http.url(), "backup", again));
             succeeds(ashlar(isOldCli, http.url(), "backup", "--verify", again));
-            if (release.equals(Release.LAST) && isOldStore && isOldCli) {
+            if (release.equals(Release.V0_5) && isOldStore && isOldCli) {
                 theOldCommandLineRefusesACheckpoint(http.url());
-            } else if (release.equals(Release.LAST) && isOldCli) {
+            } else if (release.equals(Release.V0_5) && isOldCli) {
                 oldStoresMakeNoCheckpoint(http.url());
             }
         }

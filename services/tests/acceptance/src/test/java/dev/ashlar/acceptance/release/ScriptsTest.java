@@ -88,7 +88,7 @@ class ScriptsTest {
     }
 
     static List<Release> olderReleases() {
-        return List.of(Release.V0_4, Release.V0_3, Release.V0_2);
+        return List.of(Release.V0_5, Release.V0_4, Release.V0_3, Release.V0_2);
     }
 
     @ParameterizedTest
