@@ -4,17 +4,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import dev.ashlar.backup.file.Backup;
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.Conversion;
 import dev.ashlar.backup.file.Progress;
-import dev.ashlar.backup.file.StoredBackup;
 import dev.ashlar.backup.restore.CommandLines;
 import dev.ashlar.backup.restore.KeyGate;
 import dev.ashlar.backup.restore.RefusedException;
@@ -22,7 +18,6 @@ import dev.ashlar.backup.restore.Request;
 import dev.ashlar.backup.restore.Restore;
 import dev.ashlar.backup.restore.Restorer;
 import dev.ashlar.backup.restore.SeedStatus;
-import dev.ashlar.backup.s3.Bucket;
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.error.UnknownOutcomeException;
 import dev.ashlar.client.error.UnreachableException;
@@ -30,7 +25,6 @@ import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
-import dev.ashlar.common.backup.BackupException;
 import dev.ashlar.common.cluster.SeedState;
 
 /**
@@ -78,13 +72,8 @@ final class RestoreJob {
     }
 
     static int verify(Path path, Map<String, String> environment) {
-        return exitCode(() -> {
-            Chosen chosen = new RestoreJob(environment).choose(path);
-            // bin/rollout reads the file's name from this line.
-            System.out.println("restore: verified " + chosen.file() + " with "
-                    + chosen.contents().allKeys() + " keys, made at "
-                    + Instant.ofEpochMilli(chosen.contents().header().createdMs()) + "; nothing was restored");
-        });
+        return exitCode(
+                () -> ChosenBackup.of(path, new JobSettings(environment)).printVerified());
     }
 
     private static int exitCode(Task task) {
@@ -122,7 +111,7 @@ final class RestoreJob {
             return;
         }
         boolean resumes = state.startsWith(Contents.RESTORE_BEGUN);
-        Chosen chosen = choose(resumes ? begun(path, state) : path);
+        ChosenBackup chosen = ChosenBackup.of(resumes ? begun(path, state) : path, settings);
         Restorer restore = Restorer.of(
                 stores,
                 chosen.file(),
@@ -167,63 +156,6 @@ final class RestoreJob {
             throw new RefusedException("an earlier restore of another file did not finish: " + state);
         }
         return file;
-    }
-
-    private record Chosen(Path file, Backup contents) {}
-
-    /** The file that the path names, or the newest backup with keys. What the volume lacks comes from the bucket. */
-    private Chosen choose(Path path) throws IOException {
-        if (Files.isRegularFile(path)) {
-            return verified(path, true).orElseThrow(() -> new RefusedException("no backup with keys in " + path));
-        }
-        Optional<Bucket> bucket = settings.bucket();
-        try {
-            for (Path file : Files.isDirectory(path) ? newestFirst(path, bucket) : List.of(path)) {
-                String name = file.getFileName().toString();
-                if (!Files.exists(file)) {
-                    if (bucket.isEmpty() || !bucket.get().exists(name)) {
-                        throw new RefusedException("the backup " + file + " is missing");
-                    }
-                    bucket.get().get(name, file);
-                    System.out.println("restore: copied from " + bucket.get().address(name));
-                }
-                Optional<Chosen> chosen = verified(file, file.equals(path));
-                if (chosen.isPresent()) {
-                    return chosen.get();
-                }
-            }
-            throw new RefusedException("no backup with keys in " + path);
-        } finally {
-            bucket.ifPresent(Bucket::close);
-        }
-    }
-
-    private static List<Path> newestFirst(Path directory, Optional<Bucket> bucket) throws IOException {
-        List<StoredBackup> backups = new ArrayList<>(StoredBackup.in(directory));
-        if (bucket.isPresent()) {
-            backups.addAll(bucket.get().list());
-        }
-        return backups.stream()
-                .sorted(StoredBackup.NEWEST_FIRST)
-                .map(backup -> directory.resolve(backup.name()))
-                .distinct()
-                .toList();
-    }
-
-    private static Optional<Chosen> verified(Path file, boolean isNamed) throws IOException {
-        try {
-            Backup contents = Backup.verify(file, Progress.inLog(System.out, "verify"));
-            Optional<String> unfit = contents.shortcoming().or(() -> isNamed ? Optional.empty() : contents.omission());
-            if (unfit.isEmpty()) {
-                contents.omission().ifPresent(what -> System.out.println("restore: the backup " + what));
-                return Optional.of(new Chosen(file, contents));
-            }
-            System.out.println("restore: skipped, because it " + unfit.get() + ": " + file);
-            return Optional.empty();
-        } catch (BackupException damaged) {
-            throw new RefusedException(
-                    file + ": " + damaged.getMessage() + ". Move it away, or name the file to restore");
-        }
     }
 
     private static String readMark(ApiClient stores) throws InterruptedException {
