@@ -50,7 +50,8 @@ feed_client 'cat > /tmp/ca.crt' < "$work/tls/ca.crt"
 in_client 'echo "cacert = /tmp/ca.crt" >> /tmp/curlrc'
 service_scheme=https
 stop_and_start tls auth
-[ "$(in_client "curl -s -m 10 -o /dev/null -w '%{http_code}' http://store.$namespace.svc.cluster.local:8080/v1/cluster" || true)" != 200 ] || die "plain http was answered"
+plain_status=$(in_client "curl -s -m 10 -o /dev/null -w '%{http_code}' http://store.$namespace.svc.cluster.local:8080/v1/cluster || true" | not_empty status)
+[ "$plain_status" != 200 ] || die "plain http was answered"
 seen "over TLS the key of before is there, plain http is not answered"
 backup=backup-access
 kn delete job $backup --ignore-not-found > /dev/null

@@ -32,4 +32,4 @@ found=$(cluster_id)
 
 look_for "the overlay production has no such Job, and the move to it restarts no pod."
 use_overlay production
-[ -z "$(kn get job restore --ignore-not-found -o name)" ] || die "the Job restore is left"
+prints_nothing kn get job restore --ignore-not-found -o name || die "the Job restore is left"

@@ -18,7 +18,7 @@ switch_to stopped
 switch_to automatic
 switch_to rolling
 [ "$(set_field '{.spec.updateStrategy.rollingUpdate.partition}')" = 0 ] || die "git does not set the partition in rolling"
-[ -z "$(kn get role rollout --ignore-not-found)" ] || die "the coordinators have kept their rights"
+prints_nothing kn get role rollout --ignore-not-found || die "the coordinators have kept their rights"
 
 switch_to stopped
 switch_to partitioned

@@ -30,6 +30,6 @@ revert_to "$plain" "Without them"
 wait_services
 seen "without them Synced and Healthy $(ms_since "$began") after the push"
 load_clean components
-(! kn get podmonitor ashlar > /dev/null 2>&1) || die "the PodMonitor is still there"
+prints_nothing kn get podmonitor ashlar --ignore-not-found -o name || die "the PodMonitor is still there"
 eventually 60 "the namespace monitoring is shut out again" scraped monitoring 000
 k delete namespace monitoring --wait=false > /dev/null

@@ -11,6 +11,7 @@ eventually 120 "the others take writes" put "$(service_url)" drill/fence new
 for try in 1 2 3 4 5 6; do
   read_status=$(node_exec "$node" curl -s -m 8 ${admin_token:+-H "Authorization: Bearer $admin_token"} -o /dev/null -w '%{http_code}' "http://$old_ip:8080/v1/kv/drill/fence" || true)
   write_status=$(node_exec "$node" curl -s -m 8 ${admin_token:+-H "Authorization: Bearer $admin_token"} -o /dev/null -w '%{http_code}' -X PUT -d stale "http://$old_ip:8080/v1/kv/drill/fence" || true)
+  [[ "$read_status $write_status" =~ ^[0-9]{3}\ [0-9]{3}$ ]] || die "curl has not run on $node"
   case "$read_status $write_status" in *20[0-9]* | *40[13]*) die "the old process answered: read $read_status, write $write_status" ;; esac
 done
 seen "the old process on $node, asked 6 times: read $read_status, write $write_status (never 200)"

@@ -58,7 +58,7 @@ is_restored() {
   becomes_healthy
   was_seeded
   eventually 120 "the copy has its full strength" strong
-  [ -z "$(kn get cronjobs,deployments -o name)" ] || die "the copy has a workload that can write to a bucket"
+  prints_nothing kn get cronjobs,deployments -o name || die "the copy has a workload that can write to a bucket"
 }
 
 remove_copy() {

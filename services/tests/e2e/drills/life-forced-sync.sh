@@ -8,7 +8,7 @@ before=$(claim_uids) uid=$(set_field '{.metadata.uid}')
 application_field() { ka get "applications.argoproj.io/$namespace" -o "jsonpath=$1"; }
 automatic_sync() { ka patch "applications.argoproj.io/$namespace" --type merge -p "{\"spec\": {\"syncPolicy\": {\"automated\": {\"enabled\": $1}}}}" > /dev/null; }
 is_refused() { [[ $(application_field '{.status.operationState.message}') =~ Forbidden|immutable ]]; }
-is_idle() { argocd_cli app terminate-op "$namespace" || true; [ -z "$(application_field '{.operation}')" ]; }
+is_idle() { argocd_cli app terminate-op "$namespace" || true; prints_nothing application_field '{.operation}'; }
 is_replaced() { [[ $(set_field '{.metadata.uid}') =~ .+ && ${BASH_REMATCH[0]} != "$uid" ]]; }
 
 kustomize_edit add label --without-selector --include-templates cost-center:a1

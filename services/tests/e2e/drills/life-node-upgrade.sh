@@ -12,7 +12,10 @@ shared_nodes() { # SERVICE
   kn get pods -l "app.kubernetes.io/name=$1" -o 'jsonpath={range .items[*]}{.spec.nodeName}{"\n"}{end}' | sort | uniq -d
 }
 store_to_move() { strong && cluster_view | grep -oP "quorum_at_risk: the loss of node $(shared_nodes store) [^\"]* Move \Kstore-\d"; }
-has_no_warning() { strong && ! cluster_view | grep -o "quorum_at_risk[^\"]*$1"; } # PATTERN
+has_no_warning() { # PATTERN
+  local view
+  view=$(cluster_view) && [[ $view == *'"health":"ok"'* ]] && ! grep -o "quorum_at_risk[^\"]*$1" <<< "$view"
+}
 
 drain_and_uncordon "$(pod_field store-2 '{.spec.nodeName}')"
 all_are_ready
@@ -30,7 +33,9 @@ push_revision "Separate nodes"
 becomes_healthy
 for node in $(k get nodes -o 'jsonpath={.items[*].metadata.name}'); do drain_and_uncordon "$node"; done
 all_are_ready
-[ -z "$(shared_nodes store)$(shared_nodes coordinator)" ] || die "pods share a node: $(kn get pods -o wide)"
+for service in store coordinator; do
+  prints_nothing shared_nodes $service || die "pods share a node: $(kn get pods -o wide)"
+done
 eventually 120 "the status has no warning" has_no_warning ''
 writers_clean
 

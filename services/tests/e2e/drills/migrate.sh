@@ -10,7 +10,7 @@ uninstall
 guide() { # WORDS: the shell block of the guide that has them
   awk -v words="$1" '/^```/ { if (inside && index(block, words)) { printf "%s", block; found = 1; exit }
     inside = ($0 == "```sh"); block = ""; next } { block = block $0 "\n" } END { exit !found }' \
-    "$repository"/docs/{migrate-from-etcd,operations/environments}.md
+    "$repository/docs/migrate-from-etcd.md" "$repository/docs/operations/environments.md"
 }
 as_operator() { (cd "$(deployed)" && PATH=$work/operator:$repository/bin:$PATH bash -eo pipefail -c "$1"); }
 follow_guide() { # WORDS: runs that block, with its output in $work/said

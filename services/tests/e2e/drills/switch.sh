@@ -20,7 +20,8 @@ rollout scale 4 | tail -1
 for to in "$other" "$ENVIRONMENT"; do
   began=$(now_ms) backup=$(has_backup)
   rollout switch "$to" | tail -1
-  [ "$(has_backup)" != "$backup" ] || die "the switch to $to has not reached the cluster"
+  backup_now=$(has_backup)
+  [ "$backup_now" != "$backup" ] || die "the switch to $to has not reached the cluster"
   [ "$(stores)" = "$wanted" ] || die "the switch to $to changed version or size: $(stores)"
   if [ "$to" = partitioned ]; then
     for pod in store-{0,1,2,3} coordinator-{0,1,2}; do

@@ -53,9 +53,10 @@ without_tokens
 parameter environment current
 push "Follow gitops/overlays/current"
 (cd "$(deployed)" && . "$work/steps" > /dev/null)
-left=$(ka get configmap argocd-cm -o yaml | grep -c resource.customizations.health || true)
+left=$(ka get configmap argocd-cm -o yaml | awk '/resource.customizations.health/ {n++} END {print n + 0}')
 [ "$left" = 0 ] || die "$left health checks of the first release are left in Argo CD"
-[ -z "$(kn get jobs -o name | grep -v backup || true)" ] || die "left: $(kn get jobs -o name)"
+left=$(kn get jobs -o name | sed /backup/d)
+[ -z "$left" ] || die "left: $left"
 eventually 120 "Argo CD follows gitops/overlays/current" follows_current
 eventually 600 "every pod is ready with ASHLAR_VERSION" all_pods_have_version
 pods=$(pods_and_restarts)

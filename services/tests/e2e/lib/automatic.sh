@@ -54,7 +54,10 @@ rollout_ends() { # PATTERN
   end=$(rollout_is "$1") || die "the rollout has ended as: $end"
 }
 
-has_other_revision() { [ "$(set_field '{.status.updateRevision}')" != "$1" ]; }
+has_other_revision() { # REVISION
+  local revision
+  revision=$(set_field '{.status.updateRevision}') && [ -n "$revision" ] && [ "$revision" != "$1" ]
+}
 
 push_revision() { # MESSAGE: returns when Kubernetes has the new pod template
   local before

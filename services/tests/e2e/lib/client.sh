@@ -41,6 +41,7 @@ client_elsewhere() { # NODE
   options=$(in_client 'cat /tmp/curlrc')
   cordon "$1"
   k -n $client_namespace delete pod client --now > /dev/null
+  : > "$work/logged" # the logs of earlier loads were in that pod
   client_up
   feed_client 'cat > /tmp/curlrc' <<< "$options"
   uncordon "$1"
@@ -133,19 +134,21 @@ Y
 }
 
 # Stops it, reads every acknowledged key back; sets load_requests load_failed load_retried load_stall load_lost
-# and adds a line `NAME WRITES READS FAILED RETRIED` to $work/loads.
+# and adds a line `NAME WRITES READS FAILED RETRIED` to $work/loads. $work/logged lists the loads that load_verify can repeat.
 load_stop() { # NAME
   local reads unread wrong
   in_client "touch /tmp/$1.stop"
   eventually 120 "load $1 ends" in_client "[ -e /tmp/$1.done ]"
-  read -r load_requests load_failed load_retried load_stall < <(in_client "cat /tmp/$1.log" |
-    awk '{n++; if ($2 !~ /^20/) failed++; if ($NF == 1) retried++; if ($3 > max) max = $3} END {printf "%d %d %d %.2f\n", n, failed, retried, max}')
-  read -r reads unread wrong < <(in_client "cat /tmp/$1.reads" | awk '{n[$2]++} END {print NR, n["failed"] + 0, n["wrong"] + 0}')
+  in_client "cat /tmp/$1.log" > "$work/load" && [ -s "$work/load" ] || die "the writes of the load $1 cannot be counted"
+  in_client "cat /tmp/$1.reads" > "$work/reads" || die "the reads of the load $1 cannot be counted"
+  read -r load_requests load_failed load_retried load_stall < <(
+    awk '{n++; if ($2 !~ /^20/) failed++; if ($NF == 1) retried++; if ($3 > max) max = $3} END {printf "%d %d %d %.2f\n", n, failed, retried, max}' "$work/load")
+  read -r reads unread wrong < <(awk '{n[$2]++} END {print NR, n["failed"] + 0, n["wrong"] + 0}' "$work/reads")
   [ "$wrong" = 0 ] || die "$wrong reads did not return the value that had just been written"
   load_failed=$((load_failed + unread))
   echo "$1 $load_requests $reads $load_failed $load_retried" >> "$work/loads"
+  echo "$1" >> "$work/logged"
   load_verify "$1"
-  in_client "cat /tmp/$1.log" > "$work/load"
   seen "writes a second: $(timeline < "$work/load")"
   picture "$work/load" "$work/marks" > "$work/picture.$drill"
   seen "load: $load_requests writes, $reads reads, $load_failed failed, $load_retried needed the one retry, slowest $load_stall s, acknowledged and lost: $load_lost"
@@ -154,7 +157,8 @@ load_stop() { # NAME
 # Reads every acknowledged key of a load back; sets load_lost
 # Lost is a key that a store says is not there or has another value. One that nobody answers for within a minute counts too.
 load_verify() { # NAME
-  read -r load_lost load_lost_keys < <(feed_client "cat > /tmp/verify.sh; sh /tmp/verify.sh $1 $(service_url)" << 'Y'
+  local acknowledged
+  read -r acknowledged load_lost load_lost_keys < <(feed_client "cat > /tmp/verify.sh; sh /tmp/verify.sh $1 $(service_url)" << 'Y'
 name=$1 base=$2/v1/kv/load/$1 lost=0 keys=''
 awk '$2 ~ /^20/ {print $1}' /tmp/$name.log > /tmp/$name.acked
 while read -r i; do printf 'url = "%s/%s"\noutput = "/tmp/%s.read.%s"\n' "$base" "$i" "$name" "$i"; done < /tmp/$name.acked > /tmp/$name.urls
@@ -171,9 +175,9 @@ while read -r i; do
   [ "$status $(cat /tmp/$name.read.$i)" = "200 v$i" ] || { lost=$((lost + 1)); keys="$keys $i:$status"; }
 done < /tmp/$name.acked
 rm -f /tmp/$name.read.*
-echo "$lost $keys"
+echo "$(wc -l < /tmp/$name.acked) $lost $keys"
 Y
-)
+) && [ "$acknowledged" -gt 0 ] || die "no acknowledged write of the load $1 was read back"
 }
 
 load_clean() { # NAME: fails when a request failed or a write was lost

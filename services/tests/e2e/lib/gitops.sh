@@ -71,7 +71,7 @@ switch_environment() {
   wait_app store 600
 }
 
-no_pods() { [ -z "$(kn get pods -l app.kubernetes.io/part-of=ashlar -o name)" ] || { echo "pods are still there"; return 1; }; }
+no_pods() { prints_nothing kn get pods -l app.kubernetes.io/part-of=ashlar -o name; }
 
 delete_data_claims() {
   local claims
@@ -167,6 +167,7 @@ all_stores_run() { # TAG
 
 on_version() { # ORDINALS VERSION: these pods are ready and run it
   local i
+  [ -n "$1" ] || { echo "no store is named"; return 1; }
   for i in $1; do
     [[ $(pod_field "store-$i" '{.spec.containers[0].image}') == *:$2 ]] || { echo "store-$i runs $(pod_field "store-$i" '{.spec.containers[0].image}')"; return 1; }
     pod_ready "store-$i" || return 1

@@ -31,8 +31,9 @@ stage_begin() {
 }
 
 all_stages_are_there() {
-  local name
-  for name in $(cut -d ' ' -f 1 "$work/loads" | xargs); do
+  local names name
+  names=$(not_empty "loads to read back" < "$work/logged")
+  for name in $names; do
     load_verify "$name"
     no_write_lost
   done
@@ -52,7 +53,7 @@ journal_has() { # TEXT
 }
 
 store_names() { seq -f 'store-%g' 0 $(($(set_field '{.spec.replicas}') - 1)); }
-store_uids() { kn get pods -l app.kubernetes.io/name=store -o 'jsonpath={.items[*].metadata.uid}'; }
+store_uids() { kn get pods -l app.kubernetes.io/name=store -o 'jsonpath={.items[*].metadata.uid}' | not_empty stores; }
 stores_serve() { on_version "$(store_names | sed 's/store-//')" "$1" || die "not all stores serve with $1"; } # TAG
 
 health_is() { # HEALTH: at the newest commit
@@ -62,9 +63,10 @@ health_is() { # HEALTH: at the newest commit
 }
 
 claims_have_grown() {
-  local pod size wanted
+  local pods pod size wanted
+  pods=$(store_names | not_empty stores) || return
   wanted=$(sed -n 's|.*disk-size: \([^ ]*\).*|\1|p' "$(overlay_file settings.yaml)")
-  for pod in $(store_names); do
+  for pod in $pods; do
     size=$(kn get pvc "data-$pod" -o 'jsonpath={.status.capacity.storage}')
     [ "$size" = "$wanted" ] || { echo "the claim of $pod has $size, and not $wanted"; return 1; }
   done
@@ -112,4 +114,4 @@ delete_with_objects() { # APPLICATION
 }
 
 apply_bootstrap() { k apply --server-side --force-conflicts -k "$(overlay_file bootstrap)" > /dev/null; }
-claim_uids() { kn get pvc -o 'jsonpath={.items[*].metadata.uid}'; }
+claim_uids() { kn get pvc -o 'jsonpath={.items[*].metadata.uid}' | not_empty claims; }

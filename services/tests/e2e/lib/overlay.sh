@@ -20,5 +20,5 @@ use_overlay() { # NAME: rolling, partitioned or production
 }
 server_pods() {
   kn get pods -l 'app.kubernetes.io/name in (store, coordinator)' \
-    -o 'jsonpath={range .items[*]}{.metadata.uid} {.status.containerStatuses[*].restartCount}{"\n"}{end}'
+    -o 'jsonpath={range .items[*]}{.metadata.uid} {.status.containerStatuses[*].restartCount}{"\n"}{end}' | not_empty servers
 }

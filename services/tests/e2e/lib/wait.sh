@@ -9,6 +9,16 @@ eventually() { # SECONDS TEXT COMMAND...
   done
 }
 
+# Unlike [ -z "$(COMMAND)" ], this does not take a failed command for an empty result.
+prints_nothing() { # COMMAND...
+  local output
+  output=$("$@") || return
+  [ -z "$output" ] || { echo "$output"; return 1; }
+}
+
+# A filter for lists that are compared later: two empty lists would be equal.
+not_empty() { grep . || die "found no $1"; } # NOUN
+
 has_passed() { [ "$(date +%s)" -gt "$1" ]; } # SECONDS since 1970
 
 application_of() { echo "$1"; } # APP: a production overlay has one for all
@@ -65,7 +75,7 @@ fewest_serving() { # SECONDS
 
 # A line for each pod of the deployment, which is another one when the pod was replaced or its process started again.
 pods_and_restarts() {
-  kn get pods -l app.kubernetes.io/part-of=ashlar -o 'jsonpath={range .items[*]}{.metadata.uid} {.status.containerStatuses[*].restartCount}{"\n"}{end}' | sort
+  kn get pods -l app.kubernetes.io/part-of=ashlar -o 'jsonpath={range .items[*]}{.metadata.uid} {.status.containerStatuses[*].restartCount}{"\n"}{end}' | sort | not_empty pods
 }
 
 # The API server's proxy passes no token on.
@@ -86,11 +96,13 @@ strong() {
 
 # Nothing is pushed for this time: every application stays Synced and Healthy, and no pod is touched.
 stays_steady() { # SECONDS
-  local before states
+  local before began states
   before=$(pods_and_restarts)
-  # every state that Argo CD writes in this time, the one of now first; the watch ends with the time
+  began=$SECONDS
+  # Every state that Argo CD writes, the current one first. The exit code does not tell the timeout from a broken watch.
   ka get applications.argoproj.io --watch --request-timeout="${1}s" \
-    -o 'jsonpath={.metadata.name} {.status.sync.status} {.status.health.status}{"\n"}' > "$work/states" 2> /dev/null || true
+    -o 'jsonpath={.metadata.name} {.status.sync.status} {.status.health.status}{"\n"}' > "$work/states" 2> "$work/watch" || true
+  [ $((SECONDS - began)) -ge "$1" ] || die "the watch has ended after $((SECONDS - began)) of $1 s: $(cat "$work/watch")"
   states=$(sort "$work/states" | uniq -c | awk '{printf "%s%s %s %s (written %d times)", sep, $2, $3, $4, $1; sep = ", "}')
   [ "$(awk '{print $1}' "$work/states" | sort -u | wc -l)" -ge "$(printf '%s\n' "$(application_of ashlar)" "$(application_of store)" "$(application_of coordinator)" | sort -u | wc -l)" ] || die "not every application was seen: $states"
   ! grep -qv ' Synced Healthy$' "$work/states" || die "not steady: $states"
