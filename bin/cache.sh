@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# The build cache, which all checkouts of a user share: native executables, earlier releases and tools. It holds no test
-# results, and deleting it only costs time. Sourced by scripts that run with `set -e` in the root of the checkout.
+# The build cache, which all checkouts of a user share: native executables, earlier releases, tools, and the record of
+# .ci/long. Deleting it only costs time. Sourced by scripts that run with `set -e` in the root of the checkout.
 
 cache=${ASHLAR_CACHE:-${XDG_CACHE_HOME:-${HOME:-$PWD/target}/.cache}/ashlar-build}
 [[ $cache == /* ]] || cache=$PWD/$cache

@@ -12,23 +12,34 @@ TESTS = dev/ashlar/acceptance/**/*Test
 ON_NATIVE = $(if $(NATIVE),-Dashlar.acceptance.native=true)
 PROGRAMS = build $(if $(NATIVE),$(NATIVE_STAMP) $(NATIVE_CLI))
 
-# $(call tagged,EXPRESSION,MAVEN ARGUMENTS): the acceptance tests with these JUnit tags; at least one must run.
+# $(call tagged,EXPRESSION,MAVEN ARGUMENTS): the acceptance tests with these JUnit tags. Each class that TESTS names must run.
 # The suite `acceptance` runs those without a tag. The target `build` has compiled the main sources.
 # With LEAKS=1, a buffer that a JVM of the product does not release fails its test.
 tagged = $(call ignored,UNTIL,a suite runs all its tests)$(MVN) -Dquick -Dmaven.main.skip -Denforcer.skip test \
   -pl services/tests/acceptance -am -Dsurefire.failIfNoSpecifiedTests=false -Dacceptance.forks=$(FORKS) \
   -Dtest='$(TESTS)' -Dgroups='$1' $(if $(LEAKS),-Dio.netty.leakDetection.level=paranoid) $2 && \
-  { grep -qs '<testcase' services/tests/acceptance/target/surefire-reports/*.xml || { echo 'No test matches TESTS in this suite.' >&2; exit 1; }; }
+  bin/test-summary --ran '$(TESTS)' services/tests/acceptance
 
 # A test that reads one of these numbers has the tag `slow` or `seeded`, so that the suite `rest` runs all its seeds.
 FEW_SEEDS = -Dsim.histories=500 -Dengine.sim.histories=8 -Dengine.sim.seeds=4 -Dsim.dir=$(HISTORIES_DIR)
 
+# Error Prone runs only in a compilation, which Maven would skip for the classes of a build without the gates.
+CLEAR_CLASSES = @find services -path '*/target/*classes/*.class' -delete
+
+# With GATES=1, the default suite compiles with the quality gates. A later suite with GATES=1 reuses that build, unless a
+# source has changed since.
+GATES_STAMP := target/gates.stamp
+CHANGED_SINCE_GATES = $(shell find pom.xml services -name target -prune -o -type f \( -name pom.xml -o -path '*/src/*' \) -newer $(GATES_STAMP) -print)
+REUSES_BUILD = $(and $(GATES),$(wildcard $(GATES_STAMP)),$(if $(CHANGED_SINCE_GATES),,1))
+
 test-default: TESTS = SmokeTest,LinksTest
 test-default: jdk
 	$(CLEAR_REPORTS)
-	@$(MVN) -T2 -Dquick verify -Dacceptance.skip=true -DexcludedGroups=slow $(FEW_SEEDS) && \
-	  mkdir -p target && touch $(STAMP) && $(call tagged,none()); status=$$?; echo; bin/test-summary; \
-	  echo; echo 'Left out: quality gates, slow tests, most seeds and cluster tests, scripts, manifests. Run: make test SUITE=all'; \
+	@rm -f $(GATES_STAMP)
+	$(if $(GATES),$(CLEAR_CLASSES))
+	@$(MVN) -T2 $(if $(GATES),,-Dquick) verify -Dacceptance.skip=true -DexcludedGroups=slow $(FEW_SEEDS) && \
+	  mkdir -p target && touch $(STAMP) $(if $(GATES),$(GATES_STAMP)) && $(call tagged,none()); status=$$?; echo; bin/test-summary; \
+	  echo; echo 'Left out: $(if $(GATES),,quality gates$(comma) )slow tests, most seeds and cluster tests, scripts, manifests. Run: make test SUITE=all'; \
 	  exit $$status
 
 test-all: jdk
@@ -39,11 +50,11 @@ test-rest:
 	@$(MAKE) --no-print-directory test-all MODULE_TAGS=slow,seeded
 
 # Two modules at a time. The acceptance tests are only compiled here, with the quality gates.
-# Error Prone runs only in a compilation, which Maven would skip for the classes of a build without the gates.
 test-modules: jdk
 	$(CLEAR_REPORTS)
-	@find services -path '*/target/*classes/*.class' -delete
-	$(MVN) -T2 verify -Dacceptance.skip=true -Dsim.dir=$(HISTORIES_DIR) $(MODULE_TAGS:%=-Dgroups=%)
+	$(if $(REUSES_BUILD),,$(CLEAR_CLASSES))
+	$(MVN) -T2 $(if $(REUSES_BUILD),-Dquick -Dmaven.main.skip -Denforcer.skip test,verify) \
+	  -Dacceptance.skip=true -Dsim.dir=$(HISTORIES_DIR) $(MODULE_TAGS:%=-Dgroups=%)
 	@mkdir -p target && touch $(STAMP)
 
 test-acceptance: build
@@ -102,7 +113,7 @@ test-quick: jdk
 	$(CLEAR_REPORTS)
 	$(MVN) -q test $(if $(MODULE),-pl :ashlar-$(or $(MODULE_OF_$(MODULE)),$(MODULE)) -am -Dtest='$(or $(TESTS_OF_$(MODULE)),dev/ashlar/$(MODULE)/**/*Test)',-T2 -pl '!services/tests/acceptance') \
 	  -Dsurefire.failIfNoSpecifiedTests=false $(FEW_SEEDS)
-	@bin/test-summary
+	@bin/test-summary --ran '*' services && bin/test-summary
 
 HISTORIES ?= 5000
 HISTORIES_SEED ?= 1000
@@ -112,12 +123,14 @@ HISTORIES_DIR ?= $(shell [ "$$(df -k --output=avail /dev/shm 2>/dev/null | tail 
 
 # Groups whose members change under faults, groups under overlapping faults, also beside the last release,
 # and twice as many histories of what the coordinators decide.
+test-histories: TESTS = MemberHistoriesTest,OverlappingFaultsHistoriesTest,LastReleaseHistories,SeededHistoriesTest
 test-histories: jdk
+	$(CLEAR_REPORTS)
 	$(call release_in,ASHLAR_LAST_RELEASE) && $(MVN) -Dquick test -pl services/lib/raft,services/coordinator -am \
-	  -Dtest=MemberHistoriesTest,OverlappingFaultsHistoriesTest,LastReleaseHistories,SeededHistoriesTest \
-	  "-Dtest.jvm.compiler=-XX:+TieredCompilation" -Dsim.dir=$(HISTORIES_DIR) \
+	  -Dtest='$(TESTS)' "-Dtest.jvm.compiler=-XX:+TieredCompilation" -Dsim.dir=$(HISTORIES_DIR) \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dengine.sim.histories=$(HISTORIES) -Dengine.sim.seed=$(HISTORIES_SEED) \
 	  -Dsim.histories=$$((2 * $(HISTORIES)))
+	@bin/test-summary --ran '$(TESTS)' services
 
 # Requests for each call, and where their chance begins.
 EXAMPLES ?= 40
@@ -173,10 +186,12 @@ NATIVE_WITHOUT = cluster/*Test commits/*Test documents/*Test history/*Test layer
   rollout/TwinTest etcd/EtcdAfterFinalizeTest placement/LostCoordinatorDiskTest etcd/EtcdFaultsTest client/ClientThroughLeaderKillTest
 NATIVE_TESTS = dev/ashlar/acceptance/**/*Test $(NATIVE_WITHOUT:%=!dev/ashlar/acceptance/%)
 
+# WITHOUT_TAGS=faults,campaign leaves out the tests that the suite `faults` has.
 test-native: TESTS = $(subst $() ,$(comma),$(strip $(NATIVE_TESTS)))
 test-native: build $(NATIVE_STAMP) $(NATIVE_CLI)
 	$(CLEAR_REPORTS)
-	$(call tagged,none() | faults | campaign | native,-Dashlar.acceptance.native=true -Dashlar.acceptance.rounds=$(NATIVE_ROUNDS))
+	$(call tagged,none() | faults | campaign | native,-Dashlar.acceptance.native=true -Dashlar.acceptance.rounds=$(NATIVE_ROUNDS) \
+	  $(WITHOUT_TAGS:%=-DexcludedGroups=%))
 
 # Deploy to a real cluster by git push through Argo CD and run the drills (NATIVE=1, DRILLS="name ...")
 e2e: jdk

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code bin/release-check} lets a tag be published only when it matches the checkout, and prints its notes. */
+/** {@code bin/release-check} lets a tag be published only when it matches a qualified checkout, and prints its notes. */
 class ReleaseCheckTest {
     private static final String REGISTRY = "images.example/you";
 
@@ -20,10 +20,15 @@ class ReleaseCheckTest {
     @BeforeEach
     void tagVersion() throws Exception {
         Programs.copy(Programs.ROOT.resolve("bin"), checkout.resolve("bin"));
+        Programs.copy(Programs.ROOT.resolve(".ci"), checkout.resolve(".ci"));
+        Files.writeString(checkout.resolve(".ci/parts"), "install_tools() { :; }\npart_one() { :; }\n");
+        Files.writeString(checkout.resolve(".gitignore"), "target\n");
         Files.writeString(checkout.resolve("pom.xml"), "<revision>1.2.0</revision>\n");
         Files.createDirectory(checkout.resolve("docs"));
         Programs.ok(checkout, "git", "init", "-q");
         Programs.identify(checkout);
+        commitChangelog("");
+        Files.writeString(checkout.resolve("docs/qualification.txt"), qualify());
         commitChangelog("## 1.2.1\nlater\n## 1.2.0\nSee [import](import.md#json).\n## 1.1.0\nearlier\n");
         Programs.ok(checkout, "git", "tag", "v1.2.0");
     }
@@ -54,6 +59,33 @@ class ReleaseCheckTest {
         assertThat(refusal("v1.2.0", REGISTRY)).contains("no section '## 1.2.0'");
     }
 
+    @Test
+    void aPartNeedsACommittedPassOrAPlaceInTheNotes() throws Exception {
+        Files.writeString(checkout.resolve("Makefile"), "# a later change");
+        commitChangelog("## 1.2.0\nThe part `one` is new.\n## 1.1.0\n\nNot qualified: `one`.\n");
+        Programs.ok(checkout, "git", "tag", "-f", "v1.2.0");
+        qualify();
+
+        assertThat(refusal("v1.2.0", REGISTRY)).contains("no pass of these sources for: one.");
+
+        commitChangelog("## 1.2.0\nNews.\n\nNot qualified: `one`, for lack of a cluster.\n");
+        Programs.ok(checkout, "git", "tag", "-f", "v1.2.0");
+
+        assertThat(Programs.ok(checkout, "bin/release-check", "v1.2.0", REGISTRY))
+                .contains("Not qualified");
+    }
+
+    /** Runs the missing parts without the variables of the calling suite, and returns the table. */
+    private String qualify() throws Exception {
+        String script = ".ci/long --missing > /dev/null && .ci/long --status";
+        String path = "PATH=" + System.getenv("PATH");
+        return Programs.ok(checkout, "env", "-i", path, "ASHLAR_CACHE=" + cache(), "bash", "-c", script);
+    }
+
+    private String cache() {
+        return checkout.resolve("target/cache").toString();
+    }
+
     private void commitChangelog(String text) throws Exception {
         Files.writeString(checkout.resolve("docs/CHANGELOG.md"), text);
         Programs.ok(checkout, "git", "add", "-A");
@@ -61,7 +93,8 @@ class ReleaseCheckTest {
     }
 
     private String refusal(String tag, String registry) throws Exception {
-        Programs.Ended ended = Programs.run(checkout, Map.of(), "bin/release-check", tag, registry);
+        Programs.Ended ended =
+                Programs.run(checkout, Map.of("ASHLAR_CACHE", cache()), "bin/release-check", tag, registry);
         assertThat(ended.code()).as(ended.text()).isEqualTo(2);
         return ended.text();
     }

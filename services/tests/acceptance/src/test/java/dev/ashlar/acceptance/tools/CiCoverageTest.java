@@ -15,7 +15,7 @@ import dev.ashlar.acceptance.commits.Programs;
 import static dev.ashlar.acceptance.commits.Programs.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Every suite, JUnit tag and drill belongs to {@code .ci/run} or to a part of {@code .ci/long}. */
+/** Every suite, JUnit tag and drill belongs to {@code .ci/run}, or to a part that a release must pass. */
 class CiCoverageTest {
     private static String steps;
     private static String makefile;
@@ -86,6 +86,19 @@ class CiCoverageTest {
         drills.removeAll(List.of("first-sync", "upgrade")); // every part deploys, and upgrade has several releases
 
         assertThat(drills).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void everyClassThatAStepNamesExists() throws Exception {
+        List<String> named =
+                words(makefile + Files.readString(ROOT.resolve(".ci/parts")), "\\bTESTS ?= ?([A-Z][\\w,]+)");
+        List<String> classes = Programs.ok(
+                        ROOT, "find", "services", "-name", "target", "-prune", "-o", "-name", "*.java", "-print")
+                .lines()
+                .map(file -> Path.of(file).getFileName().toString().replace(".java", ""))
+                .toList();
+
+        assertThat(named).contains("LastReleaseHistories", "TlsTest").allMatch(classes::contains);
     }
 
     private static List<String> drillsOfParts() throws Exception {

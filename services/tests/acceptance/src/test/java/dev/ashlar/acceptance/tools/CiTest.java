@@ -153,6 +153,42 @@ class CiTest {
     }
 
     @Test
+    void everyNamedClassMustHaveRun() throws Exception {
+        String ran = "bin/test-summary --ran '%s' services";
+        assertThat(script(ran.formatted("**/*Test")).code()).isEqualTo(1);
+        Path reports = Files.createDirectories(checkout.resolve("services/store/target/surefire-reports"));
+        Files.writeString(reports.resolve("TEST-dev.OneTest.xml"), """
+                <testcase name="a" classname="dev.OneTest" time="1"/>
+                <testcase name="a" classname="dev.OuterTest$Inner" time="1"/>
+                """);
+
+        assertThat(script(ran.formatted("OneTest#a+b,dev/OuterTest,dev/**/*Test,!OtherTest")))
+                .isEqualTo(new Ended(0, ""));
+        assertThat(script(ran.formatted("OneTest,RenamedTest")).text()).startsWith("No test of RenamedTest has run");
+        assertThat(script(ran.formatted("Test")).code()).isEqualTo(1);
+    }
+
+    @Test
+    void theQualityGatesAreLeftOutOnlyForSourcesThatHavePassedThem() throws Exception {
+        Files.copy(ROOT.resolve("Makefile"), checkout.resolve("Makefile"));
+        Files.writeString(checkout.resolve("pom.xml"), "");
+        Files.createDirectories(checkout.resolve("target"));
+        String make = "env -i \"PATH=$PATH\" make -n MVN=mvn "; // without the variables of the calling suite
+        String withGates = "mvn -T2 +verify";
+
+        assertThat(script(make + "test").text()).contains("mvn -T2 -Dquick verify");
+        assertThat(script(make + "test GATES=1").text()).containsPattern(withGates);
+        assertThat(script(make + "test-modules GATES=1").text()).containsPattern(withGates);
+
+        script("touch target/gates.stamp");
+        assertThat(script(make + "test-modules GATES=1").text()).doesNotContain("verify", "-delete");
+        assertThat(script(make + "test-modules").text()).containsPattern(withGates);
+
+        script("touch -t 200001010000 target/gates.stamp");
+        assertThat(script(make + "test-modules GATES=1").text()).containsPattern(withGates);
+    }
+
+    @Test
     void aSkippedTestFailsTheRun() throws Exception {
         Ended ended = run("skip 1");
 
