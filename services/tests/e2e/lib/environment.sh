@@ -25,7 +25,7 @@ server_version() { k version -o json | sed -n '/serverVersion/,$s/.*"gitVersion"
 
 environment_up() {
   if [ -z "${KUBECONFIG:-}" ]; then
-    [ -x "$TEST_TOOLS/cluster/cluster" ] || die "no cluster: set KUBECONFIG, REGISTRY, GIT_PUSH_URL and GIT_URL (docs/operations/install.md), or TEST_TOOLS to a folder with cluster/cluster and argocd/argocd; it is '${TEST_TOOLS}'"
+    [ -x "$TEST_TOOLS/cluster/cluster" ] || die "no cluster: set KUBECONFIG, REGISTRY, GIT_PUSH_URL and GIT_URL (docs/testing.md#drills), or TEST_TOOLS to a folder with cluster/cluster and argocd/argocd; it is '${TEST_TOOLS}'"
     own_cluster=1
     "$TEST_TOOLS/cluster/cluster" up --images
     KUBECONFIG=$("$TEST_TOOLS/cluster/cluster" kubeconfig)
@@ -43,7 +43,7 @@ environment_up() {
     command -v kubectl > /dev/null || die "kubectl is needed"
   fi
   if [ -z "${GIT_URL:-}" ]; then
-    [ -x "$TEST_TOOLS/argocd/argocd" ] || die "no repository: set GIT_URL and GIT_PUSH_URL (docs/operations/install.md), or TEST_TOOLS to a folder with argocd/argocd; it is '${TEST_TOOLS}'"
+    [ -x "$TEST_TOOLS/argocd/argocd" ] || die "no repository: set GIT_URL and GIT_PUSH_URL (docs/testing.md#drills), or TEST_TOOLS to a folder with argocd/argocd; it is '${TEST_TOOLS}'"
     own_argocd=1
     # A definition that was created just now has no conditions yet, and waiting for one of them ends with an error: once more, then.
     local tries=0
