@@ -17,7 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.error.PreconditionFailedException;
@@ -189,12 +188,17 @@ public final class AshlarClient implements AutoCloseable {
         return OptionalLong.of(revision.matches("\\d{1,18}") ? Long.parseLong(revision) : 0);
     }
 
-    /** Lists entries in the order of their keys. The stream fetches one page at a time, so a long list is no snapshot. */
+    /**
+     * Lists entries in the order of their keys. The stream fetches one page at a time, so a long list is no snapshot. It skips values
+     * above 1 MiB, which only etcd's API can write.
+     */
     public Stream<Entry> scan(Scan scan) {
-        return StreamSupport.stream(
-                new Pages(cursor ->
-                        JsonValue.of(succeeded(sender.send(Call.get("/v1/kv" + Paths.query(scan.query(cursor))))))),
-                false);
+        return pages(scan).stream();
+    }
+
+    Pages pages(Scan scan) {
+        return new Pages(
+                cursor -> JsonValue.of(succeeded(sender.send(Call.get("/v1/kv" + Paths.query(scan.query(cursor)))))));
     }
 
     /** Deletes every key that begins with a prefix, which must not be empty. */
@@ -296,8 +300,33 @@ public final class AshlarClient implements AutoCloseable {
      * @since 0.6.0
      */
     public Election election(String name, String candidate, Duration ttl, Election.Listener listener) {
+        return election(name, candidate, ttl, ttl, listener);
+    }
+
+    /**
+     * Joins an election without a listener; see {@link #election(String, String, Duration, Duration, Election.Listener)}.
+     *
+     * @since 0.7.0
+     */
+    public Election election(String name, String candidate, Duration ttl, Duration renewDeadline) {
+        return election(name, candidate, ttl, renewDeadline, Election.NO_LISTENER);
+    }
+
+    /**
+     * Joins an election as {@link #election(String, String, Duration, Election.Listener)} does, but gives a leader that is cut off
+     * time to stop. The leader is deposed at the renew deadline, and no successor is elected before the TTL ends. A pause of the
+     * process can use up that time.
+     *
+     * @param renewDeadline how long a leader goes on without a successful renewal, from 1 s to the TTL. To outlast the failure of
+     *     a store, use 6 s or more
+     * @throws AshlarException if an argument is not valid
+     * @since 0.7.0
+     */
+    public Election election(
+            String name, String candidate, Duration ttl, Duration renewDeadline, Election.Listener listener) {
         Supervisor supervisor = new Supervisor("election " + name, recipes);
-        Election election = new Election(locks, supervisor, name, candidate, ttl, Objects.requireNonNull(listener));
+        Election election =
+                new Election(locks, supervisor, name, candidate, ttl, renewDeadline, Objects.requireNonNull(listener));
         start(supervisor, election::campaign);
         return election;
     }
@@ -312,7 +341,7 @@ public final class AshlarClient implements AutoCloseable {
     public Registration register(String key, String value, Duration ttl) {
         Supervisor supervisor = new Supervisor("registration of " + key, recipes);
         Registration registration = new Registration(sender, leases, supervisor, key, value, ttl);
-        start(supervisor, registration::register);
+        start(supervisor, registration.task());
         return registration;
     }
 
@@ -411,6 +440,10 @@ public final class AshlarClient implements AutoCloseable {
     /**
      * Closes this client with its elections, registrations and caches. Watches, locks and leases must be closed separately.
      *
+     * <p>After an election has lost its leadership, and until that election reaches the cluster again, this method waits only for
+     * the listeners of leaderships that are not lost, and a quarter of a second for everything else. So a deposed leader can exit
+     * at once. A key or lock that is not released in that time expires.
+     *
      * <p>When the last watch is closed too, the client aborts its requests in flight, and ends its threads and connections. Before
      * Java 21 the JDK cannot do that: requests then end by their timeout, and one thread with its idle connections ends at a later
      * garbage collection.
@@ -422,8 +455,7 @@ public final class AshlarClient implements AutoCloseable {
             closed = true;
             open = List.copyOf(recipes);
         }
-        open.forEach(Supervisor::stop);
-        open.forEach(Supervisor::close);
+        Supervisor.closeAll(open);
         // The recipe whose listener calls this method still has to release its hold.
         open.stream()
                 .filter(Supervisor::isOwnThread)

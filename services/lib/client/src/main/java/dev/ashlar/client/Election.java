@@ -4,10 +4,13 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.Log;
 import dev.ashlar.client.http.Utf8;
+import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
@@ -22,7 +25,8 @@ import dev.ashlar.common.error.ErrorCode;
  *
  * <p>The leader holds the {@linkplain AshlarClient#lock(String, Duration, Duration) lock} with the election's name. A pause of
  * the process can outlast that lock at any moment, so the leader should {@linkplain WriteOptions#holding(HeldLock) fence} its
- * writes. This class is thread-safe.
+ * writes. For work that no fence protects, a {@linkplain AshlarClient#election(String, String, Duration, Duration, Listener) renew
+ * deadline} gives the leader time to stop. This class is thread-safe.
  *
  * @see AshlarClient#election(String, String, Duration, Listener)
  * @since 0.6.0
@@ -35,6 +39,7 @@ public final class Election implements AutoCloseable {
     public interface Listener {
         /**
          * Called when the candidate has become the leader. If this method throws, the candidate resigns and campaigns again.
+         * The thread is interrupted if the leadership is lost, or the election closed, before this method returns.
          *
          * @param term the lock of this leadership, which the election renews; release it to resign
          */
@@ -43,7 +48,8 @@ public final class Election implements AutoCloseable {
         /**
          * Called once after each {@link #elected}, when the leadership is lost or may be, or when the election is closed. In the
          * last case the lock is released when this method returns, or after 15 s. So end the process here only if the lock
-         * has a loss cause: during a shutdown, {@code System.exit} blocks.
+         * has a loss cause: during a shutdown, {@code System.exit} blocks. After a loss, {@link HeldLock#left} is the time in
+         * which no successor can be elected, and {@code close} does not wait for this method.
          *
          * @param term the lock of the leadership, with the {@linkplain HeldLock#lossCause cause} if it was lost
          */
@@ -71,13 +77,25 @@ public final class Election implements AutoCloseable {
     private final String name;
     private final String candidate;
     private final Duration ttl;
+    private final Duration renewDeadline;
     private final Listener listener;
+    private final AtomicLong failedRenewals = new AtomicLong();
     private volatile HeldLock term;
+
+    /** The hold of the last term, for as long as the cluster may still have it. */
+    private Hold previous;
 
     /** Changes only after a term, so that a retry finds a lock that a request with an unknown outcome has acquired. */
     private String owner;
 
-    Election(Locks locks, Supervisor supervisor, String name, String candidate, Duration ttl, Listener listener) {
+    Election(
+            Locks locks,
+            Supervisor supervisor,
+            String name,
+            String candidate,
+            Duration ttl,
+            Duration renewDeadline,
+            Listener listener) {
         if (candidate.isEmpty() || Utf8.bytes(candidate).length > CANDIDATE_BYTES_MAX) {
             throw AshlarException.notSent(
                     ErrorCode.INVALID_ARGUMENT,
@@ -88,16 +106,23 @@ public final class Election implements AutoCloseable {
         this.name = name;
         this.candidate = candidate;
         this.ttl = ttl;
+        this.renewDeadline = renewDeadline;
         this.listener = listener;
         this.owner = newOwner();
         locks.check(name, owner, ttl);
+        if (renewDeadline.compareTo(Duration.ofMillis(Limits.TTL_MS_MIN)) < 0 || renewDeadline.compareTo(ttl) > 0) {
+            throw AshlarException.notSent(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "the renew deadline must be between 1 s and the TTL of " + ttl + ", not " + renewDeadline);
+        }
     }
 
     private String newOwner() {
         return candidate + "/" + UUID.randomUUID();
     }
 
-    void campaign() {
+    void campaign() throws InterruptedException {
+        releasePrevious();
         Optional<HeldLock> won = Optional.empty();
         while (won.isEmpty() && !supervisor.isClosed()) {
             won = locks.acquire(name, owner, false, ttl, WAIT);
@@ -108,8 +133,39 @@ public final class Election implements AutoCloseable {
         won.ifPresent(this::lead);
     }
 
+    /**
+     * The stores pause TTLs during an outage, so the lock of a lost term would keep all candidates waiting afterwards. The release
+     * waits for the end of the TTL, since the leader's work may take that long to stop.
+     */
+    private void releasePrevious() throws InterruptedException {
+        if (previous == null) {
+            return;
+        }
+        if (previous.lossCause().isPresent()) {
+            TimeUnit.NANOSECONDS.sleep(previous.left().toNanos());
+        }
+        try {
+            previous.release();
+        } catch (AshlarException failed) {
+            if (mayPassLater(failed.status())) {
+                throw failed;
+            }
+        }
+        previous = null;
+    }
+
+    /** Other refusals, as those of a replaced cluster, must not keep the candidate from campaigning. */
+    private static boolean mayPassLater(int status) {
+        return status == 0 || status == 401 || status == 429 || status >= 500;
+    }
+
     private void lead(HeldLock lock) {
         owner = newOwner();
+        previous = lock.hold();
+        if (renewDeadline.compareTo(ttl) < 0) {
+            lock.hold().renewDeadline(renewDeadline);
+        }
+        lock.hold().onFailedRenewal(failedRenewals::incrementAndGet);
         supervisor.hold(
                 lock.hold(),
                 () -> {
@@ -161,8 +217,20 @@ public final class Election implements AutoCloseable {
     }
 
     /**
+     * Returns how many renewals have failed, or were in flight at a loss, in all terms of this candidate. A renewal counts once with
+     * all its retries. This method sends no request.
+     *
+     * @since 0.7.0
+     */
+    public long failedRenewals() {
+        return failedRenewals.get();
+    }
+
+    /**
      * Leaves the election. A leader calls {@link Listener#deposed} and then releases its lock, so that another candidate takes
-     * over at once. This method waits up to 15 s for both, also on an interrupted thread.
+     * over at once. This method waits up to 15 s for the listener and 5 s for the release, also on an interrupted thread.
+     *
+     * <p>After a lost leadership it neither waits for the listener nor releases the lock, so that a deposed leader can exit at once.
      */
     @Override
     public void close() {

@@ -12,7 +12,7 @@ import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.Log;
 
 /**
- * Something in the cluster that expires unless this process renews it: a lock, a lease or a key. This class has the remaining
+ * Something in the cluster that expires unless this process renews it: a lock or a lease. This class has the remaining
  * time, the renewal loop and the cause of a loss. Subclasses send the requests.
  *
  * <p>The TTL counts from before a request is sent, so it ends here no later than on the store. Thread-safe.
@@ -36,6 +36,10 @@ abstract class Hold {
     /** Whether the hold has certainly ended. */
     private volatile boolean ended;
 
+    /** How long the holder counts on a renewal: the TTL, or the shorter renew deadline of an election. */
+    private volatile Duration deadline;
+
+    private volatile Runnable renewalFailed = () -> {};
     private volatile boolean releasing;
     private volatile Thread renewer;
 
@@ -46,6 +50,7 @@ abstract class Hold {
     Hold(String name, Duration ttl, long sentNanos) {
         this.name = name;
         this.ttl = ttl;
+        this.deadline = ttl;
         this.sentNanos = new AtomicLong(sentNanos);
     }
 
@@ -69,6 +74,16 @@ abstract class Hold {
         return Duration.ofMillis(Math.max(ATTEMPT_MS_MIN, ttl.toMillis() / 10));
     }
 
+    /** Reports the loss this long after the last successful renewal, which is before the TTL ends. Call it before {@link #keep}. */
+    final void renewDeadline(Duration shorter) {
+        deadline = shorter;
+    }
+
+    /** Runs an action after each renewal that {@link #keep} sends in vain. */
+    final void onFailedRenewal(Runnable action) {
+        renewalFailed = action;
+    }
+
     final Duration ttl() {
         return ttl;
     }
@@ -82,9 +97,13 @@ abstract class Hold {
         return left().compareTo(Duration.ZERO) > 0;
     }
 
+    private long msToDeadline() {
+        return left().minus(ttl).plus(deadline).toMillis();
+    }
+
     /** Whether the hold is certainly in force, and has been neither released nor reported as lost. */
     final boolean isValid() {
-        return over.getCount() > 0 && hasTimeLeft();
+        return over.getCount() > 0 && msToDeadline() > 0;
     }
 
     final Optional<AshlarException> lossCause() {
@@ -107,9 +126,14 @@ abstract class Hold {
         return false;
     }
 
+    /** The TTL counts from the first attempt of a request. After retries or a wait, a renewal keeps a new hold from looking lost. */
+    final boolean renewIfLate() {
+        return msToDeadline() >= deadline.toMillis() / 2 || renew();
+    }
+
     private boolean attemptRenewal() {
         try {
-            boolean held = sendRenewal(attemptLimit(ttl));
+            boolean held = sendRenewal(attemptLimit(deadline));
             failure = null;
             return held;
         } catch (AshlarException failed) {
@@ -118,7 +142,7 @@ abstract class Hold {
         }
     }
 
-    /** Renews after each third of the TTL. A request may outlast the TTL, so a second thread watches the clock. */
+    /** Renews after each third of the deadline. A request may outlast the deadline, so a second thread watches the clock. */
     final void keep(Runnable lost) {
         renewer = start("renewal", this::renewUntilOver);
         start("expiry", () -> reportLoss(lost));
@@ -164,12 +188,17 @@ abstract class Hold {
 
     private void renewUntilOver() {
         try {
-            while (!over.await(Math.max(PAUSE_MS, left().toMillis() - ttl.toMillis() * 2 / 3), TimeUnit.MILLISECONDS)) {
+            while (!over.await(
+                    Math.max(PAUSE_MS, msToDeadline() - deadline.toMillis() * 2 / 3), TimeUnit.MILLISECONDS)) {
+                boolean renewed = false;
                 try {
-                    renew();
+                    renewed = renew();
                 } catch (AshlarException failed) {
                     // The next request may still be in time.
                     Log.get().log(Level.DEBUG, () -> "A renewal of the " + name + " has failed", failed);
+                }
+                if (loss.get() != null || (!renewed && !releasing)) {
+                    renewalFailed.run();
                 }
             }
         } catch (InterruptedException stopped) {
@@ -179,7 +208,7 @@ abstract class Hold {
 
     private void reportLoss(Runnable lost) {
         try {
-            for (long leftMs = left().toMillis(); leftMs > 0; leftMs = left().toMillis()) {
+            for (long leftMs = msToDeadline(); leftMs > 0; leftMs = msToDeadline()) {
                 if (over.await(leftMs, TimeUnit.MILLISECONDS)) {
                     break;
                 }
@@ -198,11 +227,16 @@ abstract class Hold {
     }
 
     private AshlarException expiry() {
-        AshlarException last = failure;
+        return expiry(
+                name, (deadline.equals(ttl) ? "TTL of " : "renew deadline of ") + deadline.toMillis() + " ms", failure);
+    }
+
+    /** @param last the failure of the last renewal, or null */
+    static AshlarException expiry(String name, String limit, AshlarException last) {
         AshlarException expired = new AshlarException(
                 "expired",
                 0,
-                "the " + name + " was not renewed within its TTL of " + ttl.toMillis() + " ms"
+                "the " + name + " was not renewed within its " + limit
                         + (last == null
                                 ? ": no store responded in time, or this process was paused."
                                 : ". The last renewal failed with " + last.getMessage()));

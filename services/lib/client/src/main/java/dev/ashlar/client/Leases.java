@@ -126,11 +126,6 @@ public final class Leases {
         final boolean sendRelease() {
             return revoke(id);
         }
-
-        /** The TTL counts from the first attempt. After retries, a renewal keeps the lease from looking lost. */
-        final boolean renewIfLate() {
-            return left().compareTo(ttl().dividedBy(2)) >= 0 || renew();
-        }
     }
 
     /** A key with a lease of its own. It is also lost when another client deletes or overwrites the key. */
@@ -148,18 +143,24 @@ public final class Leases {
             return revision;
         }
 
-        /** Reads count for the keyspace's rate limit, which must not end a lease. So a failed read is no loss. */
         @Override
         boolean isIntact() {
-            try {
-                Answer response = sender.sendWithin(Call.get(Paths.key(key)), key, ttl().dividedBy(3));
-                return response.ok()
-                        ? response.revision() == revision
-                                && response.header(HEADER).equals(id)
-                        : !Problem.isNotFound(response);
-            } catch (AshlarException unread) {
-                return true;
-            }
+            return mayBeAttached(id, key, revision, ttl().dividedBy(3));
+        }
+    }
+
+    /**
+     * Returns false if a key certainly lacks this lease or revision. Reads count for the keyspace's rate limit, which must not end a
+     * lease. So a read that fails within the limit gives true.
+     */
+    boolean mayBeAttached(String id, String key, long revision, Duration limit) {
+        try {
+            Answer response = sender.sendWithin(Call.get(Paths.key(key)), key, limit);
+            return response.ok()
+                    ? response.revision() == revision && response.header(HEADER).equals(id)
+                    : !Problem.isNotFound(response);
+        } catch (AshlarException unread) {
+            return true;
         }
     }
 

@@ -7,6 +7,8 @@ import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 import dev.ashlar.client.http.JsonValue;
 
@@ -19,11 +21,21 @@ final class Pages extends Spliterators.AbstractSpliterator<Entry> {
     private final Deque<Entry> entries = new ArrayDeque<>();
     private String cursor = "";
     private boolean last;
+    private boolean hasOmitted;
 
     /** @param page the page at a cursor, the first one at the empty cursor */
     Pages(Function<String, JsonValue> page) {
         super(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.DISTINCT | Spliterator.NONNULL);
         this.page = page;
+    }
+
+    Stream<Entry> stream() {
+        return StreamSupport.stream(this, false);
+    }
+
+    /** Whether a page so far has skipped a key that exceeds the limits of the HTTP API. */
+    boolean hasOmitted() {
+        return hasOmitted;
     }
 
     @Override
@@ -33,6 +45,7 @@ final class Pages extends Spliterators.AbstractSpliterator<Entry> {
             for (JsonValue item : next.path("items")) {
                 entries.add(entry(item));
             }
+            hasOmitted |= next.path("omitted").asBoolean();
             cursor = next.path("cursor").asText("");
             last = next.path("cursor").isNull() || cursor.isEmpty();
         }

@@ -3,6 +3,7 @@ package dev.ashlar.client;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -36,7 +37,10 @@ public final class PrefixCache implements AutoCloseable {
         LOADING,
         /** The cache is connected to a store, and receives changes. A store that freezes is noticed after 15 s. */
         CURRENT,
-        /** The cache is reconnecting or listing again, so its view may be out of date. */
+        /**
+         * The view may be out of date: the cache is reconnecting or listing again, or changes wait for a listener that has run for
+         * more than a second.
+         */
         STALE,
         /** The cache is closed, and keeps its last view. */
         CLOSED
@@ -44,6 +48,8 @@ public final class PrefixCache implements AutoCloseable {
 
     /** Changes that have arrived together share one view, up to this number. */
     private static final int CHANGES_PER_VIEW_MAX = 1_000;
+
+    private static final Duration SLOW_LISTENER = Duration.ofSeconds(1);
 
     private final AshlarClient client;
     private final Supervisor supervisor;
@@ -54,6 +60,12 @@ public final class PrefixCache implements AutoCloseable {
 
     /** The watch that {@link #view} follows; null while the cache lists or fails. */
     private volatile Watch following;
+
+    /** Whether the list behind {@link #view} has skipped keys. */
+    private volatile boolean lacksKeys;
+
+    /** {@link System#nanoTime} at which the running listener was called; null between calls. */
+    private volatile Long listeningNanos;
 
     PrefixCache(
             AshlarClient client,
@@ -71,17 +83,35 @@ public final class PrefixCache implements AutoCloseable {
     void follow() throws InterruptedException {
         try (Watch watch = client.watch(prefix)) {
             Scan all = Scan.prefix(prefix).pages(Limits.SCAN_LIMIT_MAX);
-            Mirror mirror = new Mirror(
-                    client.scan(all).toList(), client.scan(all.withoutValues()).toList(), client::get);
+            List<Entry> list = client.scan(all).toList();
+            Pages index = client.pages(all.withoutValues());
+            Mirror mirror = new Mirror(list, index.stream().toList(), client::get);
+            long listedNanos = System.nanoTime();
             while (!supervisor.isClosed()) {
-                mirror.nextView().ifPresent(next -> publish(next, watch));
+                Optional<SortedMap<String, Entry>> next = mirror.nextView();
+                if (next.isPresent()) {
+                    publish(next.get(), watch, index.hasOmitted());
+                }
                 if (!supervisor.isClosed()) {
                     takeChanges(watch, mirror);
+                }
+                if (index.hasOmitted() && System.nanoTime() - listedNanos > timeout.toNanos()) {
+                    if (!omitsKeys(all)) {
+                        return;
+                    }
+                    listedNanos = System.nanoTime();
                 }
             }
         } finally {
             following = null;
         }
+    }
+
+    /** A list does not name the keys that it skips, so only another list tells that they are gone. */
+    private boolean omitsKeys(Scan all) {
+        Pages index = client.pages(all.withoutValues());
+        index.forEachRemaining(entry -> {});
+        return index.hasOmitted();
     }
 
     private void takeChanges(Watch watch, Mirror mirror) throws InterruptedException {
@@ -99,18 +129,41 @@ public final class PrefixCache implements AutoCloseable {
         }
     }
 
-    private void publish(SortedMap<String, Entry> next, Watch watch) {
+    private void publish(SortedMap<String, Entry> next, Watch watch, boolean hasOmitted) {
         boolean differs = view == null || !hasSameValues(view, next);
+        if (hasOmitted && !lacksKeys) {
+            Log.get().log(Level.WARNING, () -> incomplete().detail());
+        }
+        // Another thread must not see an incomplete view as complete.
+        lacksKeys |= hasOmitted;
         view = next;
+        lacksKeys = hasOmitted;
         following = watch;
         supervisor.succeeded();
         if (differs) {
-            try {
-                listener.accept(next);
-            } catch (Throwable failed) {
-                Log.get().log(Level.WARNING, () -> "The listener of the cache of " + prefix + " has failed", failed);
-            }
+            supervisor.uninterrupted(() -> tell(next));
         }
+        supervisor.ready();
+    }
+
+    private void tell(SortedMap<String, Entry> next) {
+        listeningNanos = System.nanoTime();
+        try {
+            listener.accept(next);
+        } catch (Throwable failed) {
+            Log.get().log(Level.WARNING, () -> "The listener of the cache of " + prefix + " has failed", failed);
+        } finally {
+            listeningNanos = null;
+        }
+    }
+
+    private AshlarException incomplete() {
+        return new AshlarException(
+                "incomplete",
+                0,
+                "the cache of '" + prefix
+                        + "' may lack keys: lists skip a value above 1 MiB, and a name that is not UTF-8 or"
+                        + " above 1,024 bytes. The other keys are followed. Find such a key with etcdctl, and shrink or delete it.");
     }
 
     private static boolean hasSameValues(SortedMap<String, Entry> before, SortedMap<String, Entry> after) {
@@ -139,18 +192,30 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /**
-     * Waits until the cache has its first view.
+     * Waits until the cache has its first view, and the listener has returned from it. So the listener must not wait for the caller,
+     * as it would for a lock that the caller holds or a class that the caller initializes.
      *
      * @return false if the time has elapsed or the cache was closed before that; see {@link #failure}
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     public boolean awaitLoaded(Duration limit) throws InterruptedException {
-        return supervisor.awaitFirstSuccess(limit) && isLoaded();
+        return supervisor.isOwnThread() ? isLoaded() : supervisor.awaitReady(limit);
     }
 
     /** Returns whether the cache has a view. Once it has one, it never loses it. */
     public boolean isLoaded() {
         return view != null;
+    }
+
+    /**
+     * Returns whether the cache has a view, and the store's list has skipped no key for it. A list skips values above 1 MiB, which
+     * only etcd's API can write. The cache then follows the other keys, and {@link #failure} has the code {@code incomplete}. It
+     * checks again after each {@linkplain AshlarClientBuilder#timeout timeout} of the client.
+     *
+     * @since 0.7.0
+     */
+    public boolean isComplete() {
+        return isLoaded() && !lacksKeys;
     }
 
     /** Returns the state of this cache. */
@@ -162,15 +227,23 @@ public final class PrefixCache implements AutoCloseable {
             return State.LOADING;
         }
         Watch watch = following;
-        return watch != null && watch.isConnected() ? State.CURRENT : State.STALE;
+        return watch != null && watch.isConnected() && !isHeldUp(watch) ? State.CURRENT : State.STALE;
     }
 
-    /** Returns the error after which the cache lists the keys again, or empty once that has succeeded. */
+    private boolean isHeldUp(Watch watch) {
+        Long sinceNanos = listeningNanos;
+        return sinceNanos != null && System.nanoTime() - sinceNanos > SLOW_LISTENER.toNanos() && watch.hasPending();
+    }
+
+    /**
+     * Returns the error after which the cache lists the keys again, or empty once that has succeeded and the view is
+     * {@linkplain #isComplete complete}.
+     */
     public Optional<RuntimeException> failure() {
-        return supervisor.failure();
+        return supervisor.failure().or(() -> lacksKeys ? Optional.of(incomplete()) : Optional.empty());
     }
 
-    /** Stops following the changes, and waits for a listener that is running. */
+    /** Stops following the changes. Waits up to 15 s for a listener that is running, and then interrupts it. */
     @Override
     public void close() {
         supervisor.close();

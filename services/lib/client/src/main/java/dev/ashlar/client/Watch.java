@@ -132,6 +132,16 @@ public final class Watch implements AutoCloseable {
         return stream.isConnected();
     }
 
+    /** Whether a change or a failure waits for {@link #poll}. */
+    boolean hasPending() {
+        lock.lock();
+        try {
+            return !pending.isEmpty() || failure != null;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private void read() {
         try {
             stream.follow(event -> {

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -78,6 +80,67 @@ class PrefixCacheTest {
         client.close();
         assertThat(cache.awaitLoaded(ChronoUnit.FOREVER.getDuration())).isFalse();
         assertThat(cache.state()).isEqualTo(PrefixCache.State.CLOSED);
+    }
+
+    @Test
+    void awaitLoadedWaitsForTheListener() throws InterruptedException {
+        serves(OPEN, "a");
+        Semaphore mayReturn = new Semaphore(0);
+        PrefixCache cache = client.cache("", view -> mayReturn.acquireUninterruptibly());
+        await().atMost(LONG).until(mayReturn::hasQueuedThreads);
+
+        boolean loadedEarly = cache.awaitLoaded(Duration.ZERO);
+        mayReturn.release();
+
+        assertThat(loadedEarly).isFalse();
+        assertThat(cache.awaitLoaded(LONG)).isTrue();
+    }
+
+    @Test
+    void closeWaitsForTheListenerAndDoesNotInterruptIt() throws InterruptedException {
+        serves(OPEN, "a");
+        Semaphore mayReturn = new Semaphore(0);
+        AtomicBoolean finished = new AtomicBoolean();
+        PrefixCache cache = client.cache("", view -> {
+            mayReturn.acquireUninterruptibly();
+            finished.set(!Thread.currentThread().isInterrupted());
+        });
+        await().atMost(LONG).until(mayReturn::hasQueuedThreads);
+        Thread.ofVirtual().start(() -> {
+            await().atMost(LONG).until(() -> cache.state() == PrefixCache.State.CLOSED);
+            mayReturn.release();
+        });
+
+        cache.close();
+
+        assertThat(finished).isTrue();
+    }
+
+    @Test
+    void aCacheIsStaleWhileChangesWaitForItsListener() {
+        serves(OPEN + "event: put\ndata: {\"key\":\"a\",\"revision\":2,\"complete\":true}\n\n", "a");
+        Semaphore mayReturn = new Semaphore(0);
+        PrefixCache cache = client.cache("", view -> mayReturn.acquireUninterruptibly());
+
+        try {
+            await().atMost(LONG.dividedBy(2)).until(() -> cache.state() == PrefixCache.State.STALE);
+        } finally {
+            mayReturn.release(2);
+        }
+
+        await().atMost(LONG).until(() -> cache.state() == PrefixCache.State.CURRENT);
+    }
+
+    @Test
+    void aCacheTellsThatItsListHasSkippedKeys() throws InterruptedException {
+        store.cuts(OPEN, LONG).answers(200, "{\"items\":[{\"key\":\"a\",\"revision\":1}],\"omitted\":true}");
+
+        PrefixCache cache = client.cache("");
+
+        assertThat(cache.awaitLoaded(LONG)).isTrue();
+        assertThat(cache.failure().orElseThrow()).hasMessageStartingWith("incomplete");
+        assertThat(cache.isComplete()).isFalse();
+        assertThat(cache.view()).containsOnlyKeys("a");
     }
 
     /** The responses to a watch, a list and its index. */

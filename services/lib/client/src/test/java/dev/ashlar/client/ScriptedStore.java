@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -37,6 +39,12 @@ public final class ScriptedStore implements AutoCloseable {
 
     final List<Asked> asked = new CopyOnWriteArrayList<>();
     final List<Asked> askedForCluster = new CopyOnWriteArrayList<>();
+
+    /** The requests that arrived outside an {@link #outage}. */
+    final List<Asked> served = new CopyOnWriteArrayList<>();
+
+    private final NavigableMap<String, Answer> rules = new ConcurrentSkipListMap<>();
+    private volatile boolean outage;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Deque<Answer> answers = new ConcurrentLinkedDeque<>();
     private final HttpServer server;
@@ -58,6 +66,17 @@ public final class ScriptedStore implements AutoCloseable {
     ScriptedStore answers(int status, String body, String... headers) {
         answers.add(new Answer(status, body, headers));
         return this;
+    }
+
+    /** Sets the response to all requests that begin as in {@code PUT /v1/kv}. The longest match wins, also over the script. */
+    ScriptedStore on(String request, int status, String body, String... headers) {
+        rules.put(request, new Answer(status, body, headers));
+        return this;
+    }
+
+    /** During an outage every response is {@code no_leader}. */
+    void outage(boolean lasts) {
+        outage = lasts;
     }
 
     ScriptedStore refuses(int status, String code, String... headers) {
@@ -128,7 +147,7 @@ public final class ScriptedStore implements AutoCloseable {
         sleep(pause);
         beforeResponse.run();
         exchange.getResponseHeaders().set("Ashlar-Revision", "1");
-        Answer next = answers.size() > 1 ? answers.removeFirst() : answers.getFirst();
+        Answer next = answerTo(request);
         if (next == BROKEN) {
             exchange.close();
         } else if (next.headers.length == 2 && next.headers[0].equals(CUT)) {
@@ -141,6 +160,18 @@ public final class ScriptedStore implements AutoCloseable {
         } else {
             send(exchange, next);
         }
+    }
+
+    private Answer answerTo(Asked request) {
+        if (outage) {
+            return new Answer(503, "{\"code\":\"no_leader\"}");
+        }
+        served.add(request);
+        return rules.descendingMap().entrySet().stream()
+                .filter(rule -> (request.method() + " " + request.uri()).startsWith(rule.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElseGet(() -> answers.size() > 1 ? answers.removeFirst() : answers.getFirst());
     }
 
     private static void sleep(Duration time) {

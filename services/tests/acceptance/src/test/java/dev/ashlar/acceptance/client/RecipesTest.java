@@ -2,10 +2,12 @@ package dev.ashlar.acceptance.client;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,8 @@ import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.Http;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.acceptance.cluster.Settings;
+import dev.ashlar.acceptance.etcd.HostClient;
 import dev.ashlar.client.AshlarClient;
 import dev.ashlar.client.Change;
 import dev.ashlar.client.Election;
@@ -78,7 +82,7 @@ class RecipesTest {
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.start("recipes", ClusterSize.ONE_COORDINATOR);
+        cluster = LocalCluster.start("recipes", ClusterSize.ONE_COORDINATOR, Settings.ETCD);
         endpoints = cluster.stores().stream().map(store -> store.ports().url()).collect(Collectors.joining(","));
         createKeyspace();
     }
@@ -274,6 +278,86 @@ class RecipesTest {
                 "the key to return", () -> Optional.ofNullable(cache.view().get("services/b"))
                         .filter(entry -> entry.revision() > deleted)
                         .isPresent());
+    }
+
+    @ParameterizedTest
+    @FieldSource("SCOPES")
+    void anUpdateOverwritesTheKeyOfARegistration(String scope) throws InterruptedException {
+        AshlarClient client = client(scope);
+        try (Watch watch = client.watchKey("updated")) {
+            Registration registration = client.register("updated", "starting", HOUR);
+            assertThat(watch.poll(HOUR).flatMap(Change::entry).map(Entry::text)).contains("starting");
+
+            registration.update("ready");
+
+            assertThat(watch.poll(HOUR).flatMap(Change::entry).map(Entry::text)).contains("ready");
+            assertThat(client.timeToLive("updated")).isPresent();
+            registration.close();
+            assertThat(client.get("updated")).isEmpty();
+        }
+    }
+
+    @Test
+    void aFullQuotaEndsARegistrationOnlyOutsideAKeyspace() {
+        Registration plain = client(Contender.KV).register("quota", "a:80", SHORT);
+        Registration leased = client(KEYSPACE).register("quota", "a:80", HOUR);
+        cluster.await("the registrations", () -> plain.isRegistered() && leased.isRegistered());
+
+        try {
+            setLimits("?quota_bytes=1");
+            leased.update("b:80");
+
+            for (Registration each : List.of(plain, leased)) {
+                cluster.await("the refusal", () -> each.failure()
+                        .filter(failure -> failure.toString().contains("keyspace_full"))
+                        .isPresent());
+            }
+            AshlarClient observer = client(Contender.KV);
+            cluster.await("the key to expire", () -> observer.get("quota").isEmpty());
+            assertThat(textOf(client(KEYSPACE), "quota")).isEqualTo("a:80");
+        } finally {
+            setLimits("");
+        }
+
+        cluster.await(
+                "the recovery", () -> plain.isRegistered() && leased.failure().isEmpty());
+        assertThat(textOf(client(KEYSPACE), "quota")).isEqualTo("b:80");
+    }
+
+    @Test
+    void aCacheIsIncompleteForAsLongAsAValueIsTooLargeForItsList() {
+        Base64.Encoder base64 = Base64.getEncoder();
+        new HostClient(KEYSPACE)
+                .call(
+                        cluster.stores().getFirst(),
+                        "kv/put",
+                        "{\"key\":\"%s\",\"value\":\"%s\"}"
+                                .formatted(
+                                        base64.encodeToString("sizes/large".getBytes(StandardCharsets.UTF_8)),
+                                        base64.encodeToString(new byte[(1 << 20) + 1])));
+        AshlarClient writer = client(KEYSPACE);
+        writer.put("sizes/small", "");
+        AshlarClient impatient =
+                Contender.builder(endpoints, KEYSPACE).timeout(SHORT).build();
+        clients.add(impatient);
+
+        PrefixCache cache = impatient.cache("sizes/");
+
+        awaitKeys(cache, "sizes/small");
+        assertThat(cache.isComplete()).isFalse();
+        writer.delete("sizes/large");
+        cluster.await(
+                "a complete view", () -> cache.isComplete() && cache.failure().isEmpty());
+    }
+
+    private void setLimits(String query) {
+        Http http = new Http(cluster.stores().getFirst().ports().url(), "");
+        List.of("default", KEYSPACE).forEach(name -> http.send("PUT", "/v1/keyspaces/" + name + query, "")
+                .is(200));
+    }
+
+    private static String textOf(AshlarClient client, String key) {
+        return client.get(key).map(Entry::text).orElse("missing");
     }
 
     @Test
