@@ -20,7 +20,7 @@ test: $(call chosen,test,SUITE,default,$(TEST_SUITES)) ## Build everything and r
 lint: ## Check the scripts with shellcheck, ruff, mypy, eslint and go vet
 format: ## Format the code and sort imports
 generate: settings manifests ## Write the generated files: docs/settings.md and gitops/base
-install-client: ## Put the Java client into the local Maven repository
+install-client: ## Put the Java client and its Quarkus extension into the local Maven repository
 bench: $(call chosen,bench,NAME,etcd,$(BENCHMARKS)) ## Compare with etcd, or run the benchmark NAME (docs/benchmarks.md)
 e2e: ## Deploy to a real cluster through Argo CD and run drills (NATIVE=1, DRILLS='name ...')
 

@@ -328,6 +328,19 @@
   </build>
 
   <profiles>
+    <!-- No program of the product needs the extension, so a quick build leaves it out unless -Pextension is given. -->
+    <profile>
+      <id>extension</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <modules>
+        <module>services/lib/quarkus/runtime</module>
+        <module>services/lib/quarkus/deployment</module>
+      </modules>
+    </profile>
     <!-- Quality gates that cost time; -Dquick leaves them out of an inner loop, never out of CI. -->
     <profile>
       <id>gates</id>

@@ -36,7 +36,7 @@ $(STAMP): $(SOURCES) $(call missing,$(JARS)) | jdk
 	@mkdir -p $(@D) && touch $@
 
 install-client: jdk
-	$(MVN) -q -DskipTests -Dquick -Psources flatten:flatten install -pl services/lib/client -am
+	$(MVN) -q -DskipTests -Dquick -Psources,extension flatten:flatten install -pl services/lib/quarkus/deployment -am
 
 format: jdk
 	$(MVN) -q spotless:apply

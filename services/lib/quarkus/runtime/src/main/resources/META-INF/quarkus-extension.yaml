@@ -1,0 +1,4 @@
+name: Ashlar
+metadata:
+  keywords: [ashlar, configuration, leader-election, registry]
+  config: [quarkus.ashlar.]
