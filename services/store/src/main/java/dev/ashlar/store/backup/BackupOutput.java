@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 
 import dev.ashlar.backup.file.Download;
 import dev.ashlar.common.backup.BackupHeader;
@@ -125,11 +126,23 @@ final class BackupOutput {
 
     static List<ShardSummary> write(
             Path output, BackupHeader header, Form form, Consumer<String> warnings, Shards shards) throws IOException {
+        return write(output, UnaryOperator.identity(), header, form, warnings, shards);
+    }
+
+    /** @param checked wraps the file's stream */
+    static List<ShardSummary> write(
+            Path output,
+            UnaryOperator<OutputStream> checked,
+            BackupHeader header,
+            Form form,
+            Consumer<String> warnings,
+            Shards shards)
+            throws IOException {
         Path part = Download.part(output);
         part.toFile().deleteOnExit(); // for Ctrl-C
         try {
             List<ShardSummary> summaries;
-            try (OutputStream file = new BufferedOutputStream(Files.newOutputStream(part), 1 << 20)) {
+            try (OutputStream file = new BufferedOutputStream(checked.apply(Files.newOutputStream(part)), 1 << 20)) {
                 BackupOutput backup = new BackupOutput(file, header, form, warnings);
                 shards.write(backup);
                 summaries = backup.finish();

@@ -78,6 +78,7 @@ public final class RecoverCommand {
                 CheckpointConversion.run(
                         paths.getFirst(),
                         arguments.output().orElseThrow(),
+                        0,
                         form.excluded(),
                         Progress.onTerminal(err, "convert"),
                         err::println);

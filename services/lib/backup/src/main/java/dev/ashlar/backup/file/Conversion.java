@@ -1,6 +1,5 @@
 package dev.ashlar.backup.file;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +13,7 @@ import dev.ashlar.common.disk.FileTree;
  * program can read a checkpoint's rows.
  */
 public final class Conversion implements AutoCloseable {
-    /** The store's conversion. */
+    /** The store's conversion, which watches its {@link ScratchSpace}. */
     @FunctionalInterface
     public interface Program {
         void convert(Path checkpoint, Path output) throws IOException, InterruptedException;
@@ -44,10 +43,8 @@ public final class Conversion implements AutoCloseable {
     /** Returns the logical backup, which has the checkpoint's file name. */
     public Path run(Path checkpoint) throws IOException, InterruptedException {
         long neededBytes = 2 * Files.size(checkpoint);
-        Optional<File> disk = scratch.map(Path::toFile).filter(File::isDirectory);
-        if (disk.filter(found -> found.getUsableSpace() - found.getTotalSpace() / 100 * freePercentMin >= neededBytes)
-                .isEmpty()) {
-            throw new ImpossibleException("that needs " + neededBytes + " bytes of scratch space"
+        if (scratch.isEmpty() || !new ScratchSpace(scratch.get(), freePercentMin).hasRoomFor(neededBytes)) {
+            throw new ImpossibleException("that needs at least " + neededBytes + " bytes of scratch space"
                     + scratch.map(path -> ", which " + path + " lacks").orElse("")
                     + ". Set ASHLAR_SORT_DIR to a directory with room");
         }
@@ -55,7 +52,11 @@ public final class Conversion implements AutoCloseable {
         Path output = directory.get().resolve(checkpoint.getFileName()).toAbsolutePath();
         // For Ctrl-C. The files are deleted in reverse order.
         List.of(directory.get(), output).forEach(path -> path.toFile().deleteOnExit());
-        program.convert(checkpoint.toAbsolutePath(), output);
+        try {
+            program.convert(checkpoint.toAbsolutePath(), output);
+        } catch (ScratchSpace.FullException full) {
+            throw new ImpossibleException(full.getMessage());
+        }
         return output;
     }
 

@@ -11,9 +11,9 @@ import dev.ashlar.backup.restore.RevisionSort;
  * The check that the restore Job's temporary file causes no disk pressure. The Job requests no ephemeral storage, so
  * that it runs on any node, and its {@code emptyDir} shares a disk with the node's other pods.
  */
-final class SortSpace {
+public final class SortSpace {
     /** The higher of the kubelet's default eviction thresholds, {@code imagefs.available}. */
-    static final int FREE_PERCENT_MIN = 15;
+    public static final int FREE_PERCENT_MIN = 15;
 
     private SortSpace() {}
 
