@@ -26,6 +26,8 @@ public final class Download {
 
     private static final int BUFFER_BYTES = 1 << 20;
 
+    private static final int ATTEMPTS_MAX = 3;
+
     private Download() {}
 
     /** A backup that the cluster has yet to send. */
@@ -33,6 +35,34 @@ public final class Download {
     public interface Source {
         /** The stream has a complete backup only if this method returns. */
         Backup writeTo(OutputStream out) throws IOException, InterruptedException;
+    }
+
+    /** A source has given up a stalled store. If it is asked again, it begins anew with another replica. */
+    public static final class StalledException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        StalledException(String message) {
+            super(message);
+        }
+    }
+
+    /** Writes a whole backup, and discards what an earlier attempt has written. */
+    @FunctionalInterface
+    public interface Attempt {
+        Backup run() throws IOException, InterruptedException;
+    }
+
+    /** Repeats an attempt whose store stalls in the middle of its response. */
+    public static Backup pastStalledStores(Attempt attempt) throws IOException, InterruptedException {
+        for (int count = 1; ; count++) {
+            try {
+                return attempt.run();
+            } catch (StalledException stalled) {
+                if (count == ATTEMPTS_MAX) {
+                    throw stalled;
+                }
+            }
+        }
     }
 
     public static Source logical(ApiClient stores, ExcludedKeyspaces excluded, Progress progress) {
@@ -82,6 +112,10 @@ public final class Download {
 
     /** Writes a backup to a file and syncs it. The caller renames or deletes the file, also after a failure. */
     public static Backup toPart(Path part, Source source) throws IOException, InterruptedException {
+        return pastStalledStores(() -> write(part, source));
+    }
+
+    private static Backup write(Path part, Source source) throws IOException, InterruptedException {
         try (FileChannel channel = FileChannel.open(part, CREATE, WRITE, TRUNCATE_EXISTING)) {
             SteadySync file = new SteadySync(Channels.newOutputStream(channel), () -> channel.force(false));
             Backup contents = source.writeTo(new BufferedOutputStream(file, BUFFER_BYTES));

@@ -72,6 +72,11 @@ public final class Progress {
         }
     }
 
+    /** Prints an event at once. */
+    public void note(String event) {
+        out.println(what + ": " + event);
+    }
+
     private synchronized boolean isDue() {
         boolean isDue = System.nanoTime() - printedNanos >= intervalNanos;
         printedNanos = isDue ? System.nanoTime() : printedNanos;

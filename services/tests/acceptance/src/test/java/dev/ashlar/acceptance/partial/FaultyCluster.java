@@ -36,6 +36,7 @@ final class FaultyCluster implements AutoCloseable {
     private final Network network = new Network();
     private final Map<String, SmallDisk> disks = new HashMap<>();
     private final LocalCluster cluster;
+    private String resolverAddress = "";
 
     /** Starts the processes; {@code name} is the directory of their logs. */
     FaultyCluster(String name) throws IOException, InterruptedException {
@@ -72,6 +73,19 @@ final class FaultyCluster implements AutoCloseable {
         environment.put("FAULT_ERROR_FILE", controls.resolve(name + ".error").toString());
         environment.put("FAULT_DNS_FILE", controls.resolve("dns").toString());
         environment.put("FAULT_DESCRIPTORS", Integer.toString(DESCRIPTORS));
+        resolverAddress = environment.get("FAULT_DNS_ADDRESS");
+    }
+
+    /** The variables with which a client resolves the stores' own addresses. */
+    Map<String, String> clientEnvironment() {
+        return new HashMap<>(Map.of(
+                "LD_PRELOAD", controls.resolve("faults.so").toString(),
+                "FAULT_DELAY_FILE", control("client.delay", "0").toString(),
+                "FAULT_ERROR_FILE", controls.resolve("client.error").toString(),
+                "FAULT_DNS_FILE", controls.resolve("dns").toString(),
+                "FAULT_DNS_ADDRESS", resolverAddress,
+                "FAULT_SOURCE", "127.0.0.1",
+                "FAULT_DESCRIPTORS", Integer.toString(DESCRIPTORS)));
     }
 
     private Path control(String file, String content) {
