@@ -58,6 +58,11 @@ public final class Samples {
         return backup(new BackupHeader("c-1", createdMs, "0", shards), items);
     }
 
+    /** A backup with one key, whose value is the cluster's ID. */
+    public static byte[] backupOf(String clusterId, long createdMs) throws IOException {
+        return backup(new BackupHeader(clusterId, createdMs, "0", 1), item("cluster", clusterId));
+    }
+
     /** A backup that lacks the keyspace {@code team-a}. */
     public static byte[] partialBackup(long createdMs, BackupItem... items) throws IOException {
         return backup(new BackupHeader("c-1", createdMs, "0 without team-a", 1), items);

@@ -239,6 +239,45 @@ class BackupPipesTest {
     }
 
     @Test
+    void aFolderThatTwoClustersShareNeedsAName() throws Exception {
+        folderOf(backupOf("a", 3), backupOf("b", 2), backupOf("a", 1));
+
+        assertThat(ashlar(new byte[0], "restore", "s3://bucket/")).isEqualTo(3);
+
+        assertThat(err.toString(StandardCharsets.UTF_8))
+                .contains("s3://bucket/3.backup of cluster a", "s3://bucket/2.backup of cluster b");
+        assertThat(store.asked).isEmpty();
+    }
+
+    @Test
+    void nothingIsExportedFromAFolderThatTwoClustersShare() throws Exception {
+        folderOf(backupOf("a", 3), backupOf("b", 2), backupOf("a", 1));
+
+        assertThat(ashlar(new byte[0], "export", "--from", "s3://bucket/")).isEqualTo(3);
+
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("several clusters");
+    }
+
+    @Test
+    void aFolderWithAClusterAndItsSuccessorNeedsNoName() throws Exception {
+        folderOf(backupOf("b", 3), backupOf("a", 2), backupOf("a", 1));
+
+        assertThat(ashlar(new byte[0], "export", "--from", "s3://bucket/")).isZero();
+
+        assertThat(out.toString(StandardCharsets.UTF_8)).contains("key-of-b");
+    }
+
+    @Test
+    void aVerificationPrintsTheAgeAndWarnsOfASharedFolder() throws Exception {
+        folderOf(backupOf("a", 3), backupOf("b", 2), backupOf("a", 1));
+
+        assertThat(ashlar(new byte[0], "backup", "--verify", "s3://bucket/")).isZero();
+
+        assertThat(err.toString(StandardCharsets.UTF_8))
+                .contains("warning: several clusters", "days ago, by cluster a");
+    }
+
+    @Test
     void aRefusalOfS3IsNoVerdictOnTheBackup() {
         bucket.answers(403, "");
 
@@ -296,9 +335,19 @@ class BackupPipesTest {
         return backup(new BackupItem(key, value, "text/plain", 7, 7, 0));
     }
 
+    private static byte[] backupOf(String clusterId, long createdMs) throws IOException {
+        return backup(
+                new BackupHeader(clusterId, createdMs, "0.1.0", 1),
+                new BackupItem("key-of-" + clusterId, SAVED, "text/plain", 7, 7, 0));
+    }
+
     private static byte[] backup(BackupItem... items) throws IOException {
+        return backup(new BackupHeader("c-1", 1, "0.1.0", 1), items);
+    }
+
+    private static byte[] backup(BackupHeader header, BackupItem... items) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        BackupWriter writer = new BackupWriter(bytes, new BackupHeader("c-1", 1, "0.1.0", 1));
+        BackupWriter writer = new BackupWriter(bytes, header);
         writer.shard(to -> {
             ShardSection section = ShardSection.begin(to, 0, 7);
             for (BackupItem item : items) {

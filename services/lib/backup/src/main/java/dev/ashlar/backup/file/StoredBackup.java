@@ -20,10 +20,11 @@ import dev.ashlar.common.backup.ExcludedKeyspaces;
 /**
  * A backup in a directory or in a bucket. Backups are ordered by time and never by name, which a person can choose.
  *
+ * @param clusterId the cluster whose data the backup contains; empty without a readable header
  * @param createdMs when the backup began, according to its header; without a readable header, when it was stored
  * @param isPartial whether keyspaces were excluded
  */
-public record StoredBackup(String name, long createdMs, boolean isPartial) {
+public record StoredBackup(String name, String clusterId, long createdMs, boolean isPartial) {
     public static final String SUFFIX = ".backup";
     public static final Comparator<StoredBackup> NEWEST_FIRST = Comparator.comparingLong(StoredBackup::createdMs)
             .thenComparing(StoredBackup::name)
@@ -36,14 +37,17 @@ public record StoredBackup(String name, long createdMs, boolean isPartial) {
         return PREFIX + Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "") + SUFFIX;
     }
 
-    /** Reads the time from the first bytes of a backup. */
+    /** Reads the cluster and the time from the first bytes of a backup. */
     public static StoredBackup of(String name, InputStream start, long storedMs) throws IOException {
         try {
             BackupHeader header = BackupReader.headerOf(start);
             return new StoredBackup(
-                    name, header.createdMs(), !ExcludedKeyspaces.of(header).isEmpty());
+                    name,
+                    header.clusterId(),
+                    header.createdMs(),
+                    !ExcludedKeyspaces.of(header).isEmpty());
         } catch (BackupException noHeader) {
-            return new StoredBackup(name, storedMs, false);
+            return new StoredBackup(name, "", storedMs, false);
         }
     }
 
@@ -66,6 +70,15 @@ public record StoredBackup(String name, long createdMs, boolean isPartial) {
         }
         backups.sort(NEWEST_FIRST);
         return backups;
+    }
+
+    /** False for a damaged or unreadable file, and for an object that is archived, as in Glacier. */
+    public boolean hasHeader() {
+        return !clusterId.isEmpty();
+    }
+
+    public boolean isOf(String cluster) {
+        return clusterId.equals(cluster);
     }
 
     /**

@@ -73,18 +73,32 @@ final class BackupJob {
         deleteParts();
         Path file = directory.resolve(StoredBackup.newName());
         Path part = Download.part(file);
+        Backup backup;
         try (ApiClient stores = settings.stores()) {
             clusterId(stores).ifPresent(id -> stores.addHeader(ClusterHeader.NAME, id));
-            if (download(stores, part).shortcoming().isPresent()) {
+            backup = download(stores, part);
+            if (backup.shortcoming().isPresent()) {
                 return withoutKeys();
             }
             Download.publish(part, file);
         } finally {
             Files.deleteIfExists(part);
         }
+        rememberPredecessors(backup.header().clusterId());
         long bytes = Files.size(file);
         System.out.println("backup: " + file + ", " + bytes + " bytes, " + deleteOld() + " older ones deleted");
-        return copy();
+        return copy(backup.header().clusterId());
+    }
+
+    /** A failure, as on a full volume, must not stop the rotation that makes room. */
+    private void rememberPredecessors(String clusterId) {
+        try {
+            Predecessors.remember(directory, clusterId);
+        } catch (IOException failed) {
+            System.out.println(
+                    "backup: the earlier clusters were not recorded, so their copies may stay in the bucket: "
+                            + failed);
+        }
     }
 
     /** Asks once. A backup does not depend on the status, and its download reports what is wrong with the stores. */
@@ -127,10 +141,11 @@ final class BackupJob {
         if (!settings.makesCheckpoints()) {
             return logical;
         }
+        CheckpointDownload checkpoints = new CheckpointDownload(stores, Progress.inLog(System.out, what));
         return out -> {
             ByteCounter written = new ByteCounter(out);
             try {
-                Backup checkpoint = new CheckpointDownload(stores, Progress.inLog(System.out, what)).writeTo(written);
+                Backup checkpoint = checkpoints.writeTo(written);
                 System.out.println(what + ": received a checkpoint");
                 return checkpoint;
             } catch (AshlarException refused) {
@@ -169,12 +184,12 @@ final class BackupJob {
         return older == 0 ? 0 : EXIT_NO;
     }
 
-    private int copy() {
+    private int copy(String clusterId) {
         try {
             Optional<Bucket> named = settings.bucket();
             if (named.isPresent()) {
                 try (Bucket bucket = named.get()) {
-                    BucketCopies.update(directory, bucket, settings.keptInBucket());
+                    BucketCopies.update(directory, clusterId, bucket, settings.keptInBucket());
                 }
             }
             return 0;

@@ -4,11 +4,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import dev.ashlar.backup.file.Backup;
+import dev.ashlar.backup.file.Origins;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.file.StoredBackup;
 import dev.ashlar.backup.restore.RefusedException;
@@ -19,41 +20,70 @@ import dev.ashlar.common.backup.BackupException;
 record ChosenBackup(Path file, Backup contents) {
     /** The file that the path names, or the newest backup with keys. What the volume lacks comes from the bucket. */
     static ChosenBackup of(Path path, JobSettings settings) throws IOException {
-        if (Files.isRegularFile(path)) {
-            return verified(path, true).orElseThrow(() -> new RefusedException("no backup with keys in " + path));
-        }
-        Optional<Bucket> bucket = settings.bucket();
+        Optional<Bucket> bucket = Files.isRegularFile(path) ? Optional.empty() : settings.bucket();
         try {
-            for (Path file : Files.isDirectory(path) ? newestFirst(path, bucket) : List.of(path)) {
-                String name = file.getFileName().toString();
-                if (!Files.exists(file)) {
-                    if (bucket.isEmpty() || !bucket.get().exists(name)) {
-                        throw new RefusedException("the backup " + file + " is missing");
-                    }
-                    bucket.get().get(name, file);
-                    System.out.println("restore: copied from " + bucket.get().address(name));
-                }
-                Optional<ChosenBackup> chosen = verified(file, file.equals(path));
-                if (chosen.isPresent()) {
-                    return chosen.get();
-                }
-            }
-            throw new RefusedException("no backup with keys in " + path);
+            return (Files.isDirectory(path) ? newest(path, bucket) : verified(fetched(path, bucket), true))
+                    .orElseThrow(() -> new RefusedException("no backup with keys in " + path));
         } finally {
             bucket.ifPresent(Bucket::close);
         }
     }
 
-    private static List<Path> newestFirst(Path directory, Optional<Bucket> bucket) throws IOException {
-        List<StoredBackup> backups = new ArrayList<>(StoredBackup.in(directory));
-        if (bucket.isPresent()) {
-            backups.addAll(bucket.get().list());
-        }
-        return backups.stream()
+    private static Optional<ChosenBackup> newest(Path directory, Optional<Bucket> bucket) throws IOException {
+        List<StoredBackup> files = StoredBackup.in(directory);
+        List<StoredBackup> objects = bucket.isPresent() ? bucket.get().list() : List.of();
+        List<StoredBackup> backups = Stream.concat(files.stream(), objects.stream())
                 .sorted(StoredBackup.NEWEST_FIRST)
-                .map(backup -> directory.resolve(backup.name()))
-                .distinct()
                 .toList();
+        // Before any download, which would make another cluster's backup the newest one in the volume.
+        if (Origins.areInterleaved(backups) || !haveOneHistory(files, objects)) {
+            // A name that both places have means the file in the volume.
+            List<StoredBackup> named = backups.stream()
+                    .filter(backup -> files.contains(backup) || !Files.exists(directory.resolve(backup.name())))
+                    .toList();
+            throw new RefusedException(
+                    "the backups belong to several clusters, so nothing was restored. Set restoreFrom"
+                            + " to the right one. The newest are "
+                            + Origins.choices(
+                                    named,
+                                    backup -> directory.resolve(backup.name()).toString()));
+        }
+        for (String name : backups.stream().map(StoredBackup::name).distinct().toList()) {
+            Optional<ChosenBackup> chosen = verified(fetched(directory.resolve(name), bucket), false);
+            if (chosen.isPresent()) {
+                return chosen;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Whether the newest backups in the volume and the bucket belong to one cluster, or the volume shows that the bucket
+     * only lags behind. It does if a restored cluster's first backup was recovered from its disks, or was not copied.
+     */
+    private static boolean haveOneHistory(List<StoredBackup> files, List<StoredBackup> objects) {
+        Optional<StoredBackup> file = Origins.newest(files);
+        Optional<StoredBackup> object = Origins.newest(objects);
+        if (file.isEmpty() || object.isEmpty()) {
+            return true;
+        }
+        String cluster = object.get().clusterId();
+        return file.get().isOf(cluster)
+                || files.stream()
+                        .anyMatch(each -> each.isOf(cluster)
+                                && each.createdMs() >= object.get().createdMs());
+    }
+
+    private static Path fetched(Path file, Optional<Bucket> bucket) throws IOException {
+        String name = file.getFileName().toString();
+        if (!Files.exists(file)) {
+            if (bucket.isEmpty() || !bucket.get().exists(name)) {
+                throw new RefusedException("the backup " + file + " is missing");
+            }
+            bucket.get().get(name, file);
+            System.out.println("restore: copied from " + bucket.get().address(name));
+        }
+        return file;
     }
 
     private static Optional<ChosenBackup> verified(Path file, boolean isNamed) throws IOException {
@@ -74,7 +104,7 @@ record ChosenBackup(Path file, Backup contents) {
 
     /** Prints the result of {@code restore PATH --verify}. bin/rollout reads the file's name from this line. */
     void printVerified() {
-        System.out.println("restore: verified " + file + " with " + contents.allKeys() + " keys, made at "
-                + Instant.ofEpochMilli(contents.header().createdMs()) + "; nothing was restored");
+        System.out.println("restore: verified " + file + " with " + contents.allKeys() + " keys, "
+                + Origins.of(contents.header(), Instant.now()) + "; nothing was restored");
     }
 }

@@ -30,7 +30,7 @@ import dev.ashlar.backup.file.StoredBackup;
 /** The objects in one folder of a bucket. The SDK retries failed requests; what remains is an {@link IOException}. */
 public final class Bucket implements AutoCloseable {
     private static final Duration STALL = Duration.ofSeconds(60);
-    /** Covers the header of a backup, which has its time. */
+    /** Covers the header of a backup, which has its cluster and time. */
     private static final int HEADER_BYTES = 4_096;
 
     private static final int ATTEMPTS = 6;
@@ -120,9 +120,8 @@ public final class Bucket implements AutoCloseable {
         return head(name).isPresent();
     }
 
-    /** Whether an object has a file's name and only the first part of its content, as a faulty upload may leave it. */
-    public boolean hasCutCopyOf(Path file) throws IOException {
-        String name = file.getFileName().toString();
+    /** Whether an object has only the first part of a file, as a faulty upload may leave it. */
+    public boolean hasCutCopyOf(Path file, String name) throws IOException {
         if (head(name).map(HeadObjectResponse::contentLength).orElse(Long.MAX_VALUE) >= Files.size(file)) {
             return false;
         }
@@ -155,8 +154,12 @@ public final class Bucket implements AutoCloseable {
 
     /** Copies a file into the folder, under its own name. */
     public void put(Path file) throws IOException {
+        put(file, file.getFileName().toString());
+    }
+
+    public void put(Path file, String name) throws IOException {
         PartSizes sizes = partSizes.forLength(Files.size(file));
-        try (Upload upload = upload(file.getFileName().toString(), sizes)) {
+        try (Upload upload = upload(name, sizes)) {
             Files.copy(file, upload);
             upload.complete();
         }

@@ -88,7 +88,8 @@ class CheckpointTest {
     void aDirectoryOrdersCheckpointsByTheTimeInTheirHeader() throws IOException {
         Files.write(directory.resolve("a.backup"), file(4, ""));
 
-        assertThat(StoredBackup.in(directory)).containsExactly(new StoredBackup("a.backup", HEADER.createdMs(), false));
+        assertThat(StoredBackup.in(directory))
+                .containsExactly(new StoredBackup("a.backup", "cluster", HEADER.createdMs(), false));
     }
 
     private static Backup verify(byte[] file) throws IOException {
@@ -99,7 +100,7 @@ class CheckpointTest {
         return new ShardManifest(0, format, "10.4.2", 9, 5, new TreeMap<>(Map.of("default", 5L, "team", 2L)), mark);
     }
 
-    private static byte[] file(int format, String mark) throws IOException {
+    static byte[] file(int format, String mark) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         byte[] data = {1, 2, 3};
         CheckpointFile.writeHeader(out, HEADER);

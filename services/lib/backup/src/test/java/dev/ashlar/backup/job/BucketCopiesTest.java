@@ -97,7 +97,7 @@ class BucketCopiesTest {
             Files.write(volume.resolve("ashlar-" + time + ".backup"), backup(time));
         }
         try (Bucket bucket = new JobSettings(s3.settings()).bucket().orElseThrow()) {
-            BucketCopies.update(volume, bucket, keep);
+            BucketCopies.update(volume, "c-1", bucket, keep);
         }
     }
 

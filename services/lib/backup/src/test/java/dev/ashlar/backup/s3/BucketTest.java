@@ -152,10 +152,10 @@ class BucketTest {
         try (Bucket bucket = open()) {
             assertThat(bucket.list())
                     .containsExactly(
-                            new StoredBackup("ashlar-2.backup", 30, false),
-                            new StoredBackup("ashlar-1.backup", 20, false),
-                            new StoredBackup("ashlar-0-archived.backup", 15, false),
-                            new StoredBackup("ashlar-before-upgrade.backup", 10, false));
+                            new StoredBackup("ashlar-2.backup", "c-1", 30, false),
+                            new StoredBackup("ashlar-1.backup", "c-1", 20, false),
+                            new StoredBackup("ashlar-0-archived.backup", "", 15, false),
+                            new StoredBackup("ashlar-before-upgrade.backup", "c-1", 10, false));
         }
     }
 
@@ -228,7 +228,8 @@ class BucketTest {
         s3.objects.clear();
         s3.objects.putAll(Map.of("team a/old", content, "team a/a.backup", backup(7)));
         switch (operation) {
-            case "list", "header" -> assertThat(bucket.list()).containsExactly(new StoredBackup("a.backup", 7, false));
+            case "list", "header" ->
+                assertThat(bucket.list()).containsExactly(new StoredBackup("a.backup", "c-1", 7, false));
             case "head" -> assertThat(bucket.exists("old")).isTrue();
             case "abort" -> bucket.upload("new").close();
             case "delete" -> {

@@ -5,11 +5,13 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 
 import dev.ashlar.backup.file.Backup;
 import dev.ashlar.backup.file.Checkpoint;
 import dev.ashlar.backup.file.CheckpointDownload;
 import dev.ashlar.backup.file.Download;
+import dev.ashlar.backup.file.Origins;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.file.StoredBackup;
 import dev.ashlar.backup.s3.Bucket;
@@ -84,6 +86,9 @@ public final class BackupCommand implements Command {
         try {
             Backup backup = verify ? checked(progress) : received(progress);
             BackupSource.warn(file, backup, root.terminal());
+            if (verify) {
+                root.terminal().err().println("the backup was " + Origins.of(backup.header(), Instant.now()));
+            }
             PrintStream to = file.equals("-") && !verify
                     ? root.terminal().err()
                     : root.terminal().out();
@@ -193,11 +198,14 @@ public final class BackupCommand implements Command {
         try (Bucket bucket = BackupSource.bucket(location, root.terminal())) {
             file = bucket.address(name);
             refuseIf(bucket.exists(name));
-            try (Upload upload = bucket.upload(name)) {
-                Backup backup = source(progress).writeTo(upload);
-                upload.complete();
-                return backup;
-            }
+            Download.Source source = source(progress);
+            return Download.pastStalledStores(() -> {
+                try (Upload upload = bucket.upload(name)) {
+                    Backup backup = source.writeTo(upload);
+                    upload.complete();
+                    return backup;
+                }
+            });
         }
     }
 

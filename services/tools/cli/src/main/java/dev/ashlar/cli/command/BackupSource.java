@@ -9,6 +9,7 @@ import java.util.function.Function;
 
 import dev.ashlar.backup.file.Backup;
 import dev.ashlar.backup.file.Download;
+import dev.ashlar.backup.file.Origins;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.file.StoredBackup;
 import dev.ashlar.backup.s3.Bucket;
@@ -29,7 +30,7 @@ record BackupSource(String name, Path file, Backup contents, boolean isTemporary
     /**
      * Opens a backup and verifies its integrity. From an S3 folder it takes the newest backup, but skips those that are
      * empty or come from a partly restored cluster. Such files appear if a backup job runs on a replacement
-     * cluster before its data is restored.
+     * cluster before its data is restored. A folder that two clusters share is refused.
      *
      * @param argument a file, {@code -} for standard input, {@code s3://BUCKET/KEY} or {@code s3://BUCKET/FOLDER/}
      * @param keyspace the keyspace that the caller needs, or empty for all. Backups in an S3 folder that exclude a
@@ -46,7 +47,7 @@ record BackupSource(String name, Path file, Backup contents, boolean isTemporary
                         Path.of(argument),
                         Backup.inspect(Path.of(argument), Progress.onTerminal(terminal.err(), "verify")),
                         false)
-                : open(argument, terminal, backup -> backup.unfitFor(keyspace));
+                : open(argument, terminal, true, backup -> backup.unfitFor(keyspace));
         warn(source.name, source.contents, terminal);
         return source;
     }
@@ -56,7 +57,7 @@ record BackupSource(String name, Path file, Backup contents, boolean isTemporary
      * the newest backup, even an empty or incomplete one, so that an older backup cannot hide a problem.
      */
     static BackupSource newest(String argument, Terminal terminal) throws IOException {
-        return open(argument, terminal, _ -> Optional.empty());
+        return open(argument, terminal, false, _ -> Optional.empty());
     }
 
     /** Warns if a backup omits keyspaces, has no keys, or comes from a partly restored cluster. */
@@ -67,7 +68,9 @@ record BackupSource(String name, Path file, Backup contents, boolean isTemporary
                         + ". If the cluster has lost its data, keep the older backups and restore one of them"));
     }
 
-    private static BackupSource open(String argument, Terminal terminal, Function<Backup, Optional<String>> unfit)
+    /** @param needsOneOwner whether an S3 folder that clusters share is refused, or only causes a warning */
+    private static BackupSource open(
+            String argument, Terminal terminal, boolean needsOneOwner, Function<Backup, Optional<String>> unfit)
             throws IOException {
         if (isFile(argument)) {
             return new BackupSource(argument, Path.of(argument), verify(Path.of(argument), terminal), false);
@@ -85,7 +88,7 @@ record BackupSource(String name, Path file, Backup contents, boolean isTemporary
             S3Location location = S3Location.parse(argument);
             try (Bucket bucket = bucket(location, terminal)) {
                 return location.name().isEmpty()
-                        ? choose(bucket, copy, terminal, unfit)
+                        ? choose(bucket, list(bucket, needsOneOwner, terminal), copy, terminal, unfit)
                         : download(bucket, location.name(), copy, terminal);
             }
         } catch (IOException | RuntimeException failed) {
@@ -98,9 +101,26 @@ record BackupSource(String name, Path file, Backup contents, boolean isTemporary
         return !argument.equals("-") && !S3Location.isS3(argument);
     }
 
-    private static BackupSource choose(
-            Bucket bucket, Path copy, Terminal terminal, Function<Backup, Optional<String>> unfit) throws IOException {
+    private static List<StoredBackup> list(Bucket bucket, boolean needsOneOwner, Terminal terminal) throws IOException {
         List<StoredBackup> backups = bucket.list();
+        if (Origins.areInterleaved(backups)) {
+            String shared = "several clusters have written to this folder at the same time. Give the full name of the"
+                    + " right backup. The newest are " + Origins.choices(backups, each -> bucket.address(each.name()));
+            if (needsOneOwner) {
+                throw new IOException(shared);
+            }
+            terminal.err().println("warning: " + shared);
+        }
+        return backups;
+    }
+
+    private static BackupSource choose(
+            Bucket bucket,
+            List<StoredBackup> backups,
+            Path copy,
+            Terminal terminal,
+            Function<Backup, Optional<String>> unfit)
+            throws IOException {
         String rank = "the newest backup is ";
         for (StoredBackup backup : backups) {
             terminal.err().println(rank + bucket.address(backup.name()));
