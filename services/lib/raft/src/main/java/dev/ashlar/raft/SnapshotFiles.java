@@ -20,7 +20,7 @@ public interface SnapshotFiles extends AutoCloseable {
 
     /**
      * Verifies a file by the checksums that the state wrote into it, if it has any. A failure that shows damage also sets
-     * {@link StateMachine#fileDamage}. Blocks.
+     * {@link StateMachine#fileDamage}. Blocks. Any thread.
      */
     default void verify(String name) throws IOException {}
 

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDirectory.class);
 
-    /** Verifies the content of a received file. */
+    /** Verifies the content of a received file. Any thread. */
     public interface Verifier {
         void verify(Path file) throws IOException;
     }

@@ -11,8 +11,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Receives a snapshot stream and writes its files. Blocks; buffers one chunk at a time. On success every file is
- * complete, verified and synced. Fails when the disk would become too full, and then deletes all files.
+ * Receives a snapshot stream and writes its files. Blocks; buffers one chunk at a time. Each file is synced and verified
+ * while the next one arrives. On success every file is complete, verified and synced. Fails when the disk would become
+ * too full, and then deletes all files.
  */
 final class SnapshotReceiver {
     private final SnapshotWire.Reader in;
@@ -20,6 +21,9 @@ final class SnapshotReceiver {
     private final LongAdder receivedBytes;
     private final SpaceLimit limit;
     private final Set<String> names = new HashSet<>();
+    /** The check of the last complete file. While it runs, only the check changes {@link #into}. */
+    private FileCheck check = FileCheck.NONE;
+
     private boolean receiving;
     private long totalBytes;
 
@@ -36,7 +40,13 @@ final class SnapshotReceiver {
     long receive() throws IOException {
         into.begin();
         try {
-            long index = receiveFiles();
+            long index;
+            try {
+                index = receiveFiles();
+            } finally {
+                // A damaged file replaces a failure of the stream, so that the next stream comes from another sender.
+                check.await();
+            }
             into.keepOnly(names);
             sync(into.path());
             return index;
@@ -67,6 +77,7 @@ final class SnapshotReceiver {
     }
 
     private void keepFile() throws IOException {
+        check.await();
         Announced file = announced();
         if (!into.has(file.name, file.bytes)) {
             throw new ProtocolException("file " + file.name + " is missing in this directory");
@@ -79,11 +90,29 @@ final class SnapshotReceiver {
             receiving = true;
             into.keepOnly(names);
         }
-        Announced file = announced();
-        receiveData(file.name, file.bytes);
-        into.verify(file.name);
-        if (type == SnapshotWire.LASTING_FILE) {
-            into.addImmutable(file.name, file.bytes);
+        Announced announced = announced();
+        // CREATE_NEW rejects duplicate names and existing links.
+        FileChannel file = FileChannel.open(
+                into.path().resolve(announced.name), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        try {
+            receiveData(announced, file);
+            check.await();
+            check = FileCheck.start(() -> complete(announced, file, type == SnapshotWire.LASTING_FILE));
+        } catch (IOException | RuntimeException e) {
+            try (file) {
+                throw e;
+            }
+        }
+    }
+
+    /** Runs on the thread of a check. Syncs through the writing channel, since another one may miss a failed write. */
+    private void complete(Announced announced, FileChannel file, boolean isImmutable) throws IOException {
+        try (file) {
+            file.force(true);
+        }
+        into.verify(announced.name);
+        if (isImmutable) {
+            into.addImmutable(announced.name, announced.bytes);
         }
     }
 
@@ -103,33 +132,28 @@ final class SnapshotReceiver {
         return new Announced(name, length);
     }
 
-    private void receiveData(String name, long length) throws IOException {
-        long left = length;
+    private void receiveData(Announced announced, FileChannel file) throws IOException {
+        long left = announced.bytes;
         int crc = 0;
-        // CREATE_NEW rejects duplicate names and existing links.
-        try (FileChannel file =
-                FileChannel.open(into.path().resolve(name), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            while (left > 0) {
-                limit.check(totalBytes, left);
-                expect(SnapshotWire.CHUNK);
-                ByteBuffer data = in.payload();
-                int count = data.remaining();
-                if (count == 0 || count > left) {
-                    throw new ProtocolException("chunk of " + count + " bytes, but only " + left + " are left");
-                }
-                crc = in.extend(crc);
-                while (data.hasRemaining()) {
-                    file.write(data);
-                }
-                left -= count;
-                totalBytes += count;
-                receivedBytes.add(count);
+        while (left > 0) {
+            limit.check(totalBytes, left);
+            expect(SnapshotWire.CHUNK);
+            ByteBuffer data = in.payload();
+            int count = data.remaining();
+            if (count == 0 || count > left) {
+                throw new ProtocolException("chunk of " + count + " bytes, but only " + left + " are left");
             }
-            expect(SnapshotWire.FILE_END);
-            if (fixed(in.payload().remaining() == 4).getInt() != crc) {
-                throw new ProtocolException("wrong checksum of file " + name);
+            crc = in.extend(crc);
+            while (data.hasRemaining()) {
+                file.write(data);
             }
-            file.force(true);
+            left -= count;
+            totalBytes += count;
+            receivedBytes.add(count);
+        }
+        expect(SnapshotWire.FILE_END);
+        if (fixed(in.payload().remaining() == 4).getInt() != crc) {
+            throw new ProtocolException("wrong checksum of file " + announced.name);
         }
     }
 

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -38,27 +39,48 @@ final class SnapshotSender {
                 .map(HeldFiles::names)
                 .orElse(Set.of());
         long total = 0;
+        List<String> missing = new ArrayList<>();
         // Sent first, so that the peer can delete other files and has more space.
         for (String name : names) {
             if (kept.contains(name) && snapshot.isImmutable(name)) {
                 long length = Files.size(snapshot.directory().resolve(name));
                 total += length;
                 out.write(SnapshotWire.file(SnapshotWire.KEPT_FILE, name, length));
+            } else {
+                missing.add(name);
             }
         }
-        for (String name : names) {
-            if (!kept.contains(name) || !snapshot.isImmutable(name)) {
-                // The checksums of the stream would cover damaged bytes too. Verifying all files in advance would
-                // leave the stream silent for too long.
-                snapshot.verify(name);
-                boolean immutable = held.isPresent() && snapshot.isImmutable(name);
+        total += sendFiles(snapshot, missing, held.isPresent());
+        out.write(SnapshotWire.done(snapshot.index(), names.size(), total));
+    }
+
+    /**
+     * Sends files, and returns their total size. Each is verified while its predecessor is sent, since the checksums of
+     * the stream would cover damaged bytes too.
+     */
+    private long sendFiles(SnapshotFiles snapshot, List<String> names, boolean marksImmutable) throws IOException {
+        long total = 0;
+        FileCheck check = verify(snapshot, names, 0);
+        try {
+            for (int i = 0; i < names.size(); i++) {
+                check.await();
+                check = verify(snapshot, names, i + 1);
+                String name = names.get(i);
+                boolean immutable = marksImmutable && snapshot.isImmutable(name);
                 try (FileChannel file = FileChannel.open(snapshot.directory().resolve(name), StandardOpenOption.READ)) {
                     total += file.size();
                     sendFile(immutable ? SnapshotWire.LASTING_FILE : SnapshotWire.FILE, name, file);
                 }
             }
+        } finally {
+            // Damage matters more than a broken stream, so it replaces that failure.
+            check.await();
         }
-        out.write(SnapshotWire.done(snapshot.index(), names.size(), total));
+        return total;
+    }
+
+    private static FileCheck verify(SnapshotFiles snapshot, List<String> names, int index) {
+        return index < names.size() ? FileCheck.start(() -> snapshot.verify(names.get(index))) : FileCheck.NONE;
     }
 
     private void sendFile(byte type, String name, FileChannel file) throws IOException {
