@@ -5,10 +5,37 @@ import java.util.List;
 import dev.ashlar.common.cluster.HeartbeatRequest;
 import dev.ashlar.common.cluster.OrderResult;
 import dev.ashlar.common.cluster.ReplicaReport;
+import dev.ashlar.common.cluster.SeedState;
 
 /** Heartbeats for tests. */
 public final class HeartbeatRequests {
     private HeartbeatRequests() {}
+
+    /** The same heartbeat from a store that has received a seed. */
+    public static HeartbeatRequest withSeed(HeartbeatRequest beat) {
+        return new HeartbeatRequest(
+                beat.name(),
+                beat.diskId(),
+                beat.incarnation(),
+                beat.state(),
+                beat.replicas(),
+                beat.results(),
+                beat.alarms(),
+                beat.dataBytes(),
+                beat.diskFreeBytes(),
+                beat.readiness(),
+                beat.notices(),
+                beat.checks(),
+                beat.view(),
+                beat.logPosition(),
+                beat.load(),
+                beat.firstNotice(),
+                beat.rollout(),
+                beat.archive(),
+                beat.warnings(),
+                beat.node(),
+                SeedState.STAGED.word());
+    }
 
     /** A heartbeat without readiness, events, checks and load. */
     public static HeartbeatRequest plain(

@@ -18,6 +18,7 @@ import dev.ashlar.common.cluster.Readiness;
 import dev.ashlar.common.cluster.ReplicaCheck;
 import dev.ashlar.common.cluster.ReplicaReport;
 import dev.ashlar.common.cluster.ReplicaRole;
+import dev.ashlar.common.cluster.SeedState;
 import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.common.cluster.StoreState;
 import dev.ashlar.coordinator.state.ClusterCommand;
@@ -104,7 +105,8 @@ public final class Observations {
                         beat.rollout(),
                         beat.archive(),
                         beat.warnings(),
-                        beat.node()));
+                        beat.node(),
+                        SeedState.of(beat.seed()) == SeedState.STAGED));
         replicas.values().forEach(report -> {
             recordLeader(state, report, nowMs);
             recordMembers(report);

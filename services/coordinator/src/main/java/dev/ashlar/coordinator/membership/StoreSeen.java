@@ -30,6 +30,7 @@ import dev.ashlar.coordinator.state.ClusterCommand;
  * @param archive null when the store expects no archiver
  * @param warnings the store's lines for the status
  * @param node empty when the store reports none
+ * @param hasSeed whether the store has received a seed, which it still reports after its use
  */
 public record StoreSeen(
         long incarnation,
@@ -48,7 +49,8 @@ public record StoreSeen(
         RolloutTarget rollout,
         ArchiveStatus archive,
         List<String> warnings,
-        String node) {
+        String node,
+        boolean hasSeed) {
     /** Since before the first heartbeat that this coordinator received. */
     public static final long ALWAYS = Long.MIN_VALUE;
 
@@ -97,7 +99,8 @@ public record StoreSeen(
                 rollout,
                 archive,
                 List.of(),
-                "");
+                "",
+                false);
     }
 
     /**
@@ -150,8 +153,13 @@ public record StoreSeen(
         return nowMs - lastMs <= Timing.FRESH_MS;
     }
 
+    /** Whether the store sends heartbeats, and is not about to stop. */
+    public boolean runsAt(long nowMs) {
+        return freshAt(nowMs) && state == StoreState.UP;
+    }
+
     /** Whether the store has sent heartbeats without a gap for long enough to rely on it, and is not about to stop. */
     public boolean steadyAt(long nowMs) {
-        return freshAt(nowMs) && nowMs - sinceMs >= Timing.STEADY_MS && state == StoreState.UP;
+        return runsAt(nowMs) && nowMs - sinceMs >= Timing.STEADY_MS;
     }
 }

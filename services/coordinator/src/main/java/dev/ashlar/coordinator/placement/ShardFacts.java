@@ -5,11 +5,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.ReplicaRole;
 import dev.ashlar.coordinator.membership.LeaderSeen;
 import dev.ashlar.coordinator.membership.MembersSeen;
 import dev.ashlar.coordinator.membership.Observed;
 import dev.ashlar.coordinator.membership.ShardHealth;
+import dev.ashlar.coordinator.membership.StoreSeen;
 import dev.ashlar.coordinator.membership.Timing;
 import dev.ashlar.coordinator.membership.VoterHealth;
 import dev.ashlar.coordinator.membership.VoterHealth.Grade;
@@ -117,8 +119,26 @@ final class ShardFacts {
                         .filter(report -> leader().orElseThrow().commitIndex() - report.appliedIndex()
                                 <= Timing.PROMOTE_LAG_ENTRIES_MAX)
                         .isPresent()
-                && observed.store(learner.store())
-                        .filter(seen -> seen.steadyAt(nowMs))
+                && isReliable(learner.store());
+    }
+
+    /**
+     * Whether a store has run for long enough to get a replica or a vote. A seeding completes the first placement, and
+     * like that placement it takes any store that runs.
+     */
+    boolean isReliable(StoreId store) {
+        return observed.store(store)
+                .filter(seen -> seen.steadyAt(nowMs) || (seen.runsAt(nowMs) && isBeingSeeded()))
+                .isPresent();
+    }
+
+    /** Whether the shard began from a seed, still lacks voters, and has never lost a replica. */
+    private boolean isBeingSeeded() {
+        return shard.initial().size() == 1
+                && shard.voters().size() < state.settings().replicasPerShard()
+                && shard.replicas().size() == shard.nextReplica() - 1
+                && observed.store(shard.initial().getFirst().store())
+                        .filter(StoreSeen::hasSeed)
                         .isPresent();
     }
 

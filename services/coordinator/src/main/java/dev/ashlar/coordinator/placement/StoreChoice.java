@@ -20,7 +20,8 @@ import dev.ashlar.coordinator.state.StoreRecord;
  * Choice of the store for a new replica of a shard.
  *
  * <ol>
- *   <li>Candidates are up, serve, have sent heartbeats steadily, have the disk space, and hold no replica of the shard.
+ *   <li>Candidates are up, serve, are {@linkplain ShardFacts#isReliable reliable}, have the disk space, and hold no
+ *       replica of the shard.
  *   <li>The order of preference: the zone with the fewest of the remaining replicas (S1: a zone may fail), then the
  *       store whose lost disk is replaced, then the store with the fewest replicas, planned ones included, then the
  *       smallest name.
@@ -30,20 +31,20 @@ final class StoreChoice {
     private final ClusterState state;
     private final Observed observed;
     private final long nowMs;
-    private final List<StoreRecord> candidates;
+    private final List<StoreRecord> running;
     private final Map<StoreId, Integer> load = new HashMap<>();
 
     StoreChoice(ClusterState state, Observed observed, long nowMs) {
         this.state = state;
         this.observed = observed;
         this.nowMs = nowMs;
-        this.candidates = state.presentStores().stream()
+        this.running = state.presentStores().stream()
                 .filter(store -> store.presence() == Presence.UP && store.intent() == Intent.SERVE)
                 .filter(store -> observed.store(store.id())
-                        .filter(seen -> seen.steadyAt(nowMs) && seen.hasDiskSpaceAt(nowMs))
+                        .filter(seen -> seen.runsAt(nowMs) && seen.hasDiskSpaceAt(nowMs))
                         .isPresent())
                 .toList();
-        candidates.forEach(store -> load.put(store.id(), 0));
+        running.forEach(store -> load.put(store.id(), 0));
         for (ShardRecord shard : state.shards().values()) {
             long leaving =
                     state.changeOf(shard.shard()).map(ShardChange::removes).orElse(0L);
@@ -53,8 +54,11 @@ final class StoreChoice {
         }
     }
 
+    /** The stores that can get a replica of any shard. */
     List<StoreRecord> candidates() {
-        return candidates;
+        return running.stream()
+                .filter(store -> observed.store(store.id()).orElseThrow().steadyAt(nowMs))
+                .toList();
     }
 
     int load(StoreId store) {
@@ -70,8 +74,9 @@ final class StoreChoice {
         String lostName = leaving.filter(replica -> isLost(replica.store()))
                 .map(replica -> replica.store().name())
                 .orElse("");
-        return candidates.stream()
-                .filter(store -> isFree(shard, store.id()))
+        ShardFacts facts = new ShardFacts(state, shard, observed, nowMs);
+        return running.stream()
+                .filter(store -> facts.isReliable(store.id()) && isFree(shard, store.id()))
                 .min(Comparator.<StoreRecord>comparingInt(store -> zones.getOrDefault(store.zone(), 0))
                         .thenComparingInt(store -> store.id().name().equals(lostName) ? 0 : 1)
                         .thenComparingInt(store -> load(store.id()))

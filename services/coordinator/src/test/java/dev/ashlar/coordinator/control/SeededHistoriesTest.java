@@ -76,6 +76,19 @@ class SeededHistoriesTest {
         }
     }
 
+    /** The faults begin with the cluster, so they meet the copies of its seed. */
+    @Test
+    void aClusterThatStartsFromACheckpointConverges() {
+        LongStream.range(0, HISTORIES / 10).parallel().forEach(seed -> {
+            int replicas = seed % 4 == 0 ? 5 : 3;
+            SimulatedCluster cluster = seed % 4 == 1
+                    ? new SimulatedCluster(seed, Transition::apply, StoreOrders::ordersFor)
+                    : new SimulatedCluster(seed, replicas, replicas + (int) (seed % 3));
+            cluster.isSeeded = true;
+            play(seed, cluster);
+        });
+    }
+
     @Test
     void aSeriesReportsAllItsFailingSeeds() {
         Series series = new Series(4, (_, _) -> {
@@ -164,7 +177,10 @@ class SeededHistoriesTest {
     }
 
     private static SimulatedCluster play(long seed, SimulatedCluster.Rules rules, SimulatedCluster.OrderSource orders) {
-        SimulatedCluster cluster = new SimulatedCluster(seed, rules, orders);
+        return play(seed, new SimulatedCluster(seed, rules, orders));
+    }
+
+    private static SimulatedCluster play(long seed, SimulatedCluster cluster) {
         try {
             cluster.run(FAULTY_SECONDS, true);
             cluster.heal();
