@@ -30,6 +30,8 @@ import dev.ashlar.coordinator.state.StoreRecord;
  *   <li>A change fails when its cause is gone (the silent store is back, the decommission was cancelled), when a step
  *       times out, when the new replica is lost or damaged, or when the quorum turns out to need the voter that was
  *       only to be removed. It may leave a learner without a change, which {@link Repair} uses or removes.
+ *   <li>A shard has one change at a time, but a copy needs none. So an addition ends early for the sake of another
+ *       learner, and {@link Repair} resumes it later.
  * </ol>
  */
 sealed interface ChangeStep {
@@ -103,7 +105,9 @@ sealed interface ChangeStep {
                 .isPresent()) {
             ReplicaRecord learner = added.get();
             if (!learner.created()) {
-                return new At(CREATING);
+                return tookMs < Timing.FRESH_MS
+                        ? new At(CREATING)
+                        : giveWay(change, facts).orElse(new At(CREATING));
             }
             if (!members.names(learner.replica())) {
                 return new At(ADDING);
@@ -114,7 +118,7 @@ sealed interface ChangeStep {
                                 && removed.isEmpty()
                                 && facts.shard().voters().stream().anyMatch(facts::isUrgentToRemove)
                         ? new Over(true, "the copy continues while another damaged replica is removed")
-                        : new At(CATCHING_UP);
+                        : giveWay(change, facts).orElse(new At(CATCHING_UP));
             }
             return new At(
                     removed.filter(voter -> goesFirst(voter, learner, facts)).isPresent() ? REMOVING : PROMOTING);
@@ -123,6 +127,23 @@ sealed interface ChangeStep {
                         .isPresent()
                 ? new At(REMOVING)
                 : new Over(true, "done");
+    }
+
+    /**
+     * The end of an addition that only waits for its learner, if another learner can make progress. Not while an order
+     * to add the learner may take effect.
+     */
+    private static Optional<ChangeStep> giveWay(ShardChange change, ShardFacts facts) {
+        if (!change.kind().equals(ShardChange.ADD)) {
+            return Optional.empty();
+        }
+        return facts.caughtUpLearner()
+                .filter(other -> other.replica() != change.replica())
+                .map(other ->
+                        "it continues after the promotion of " + other.store().name())
+                .or(() -> facts.storeForSecondLearner()
+                        .map(store -> "the copy continues while " + store.name() + " gets a learner too"))
+                .map(reason -> new Over(true, reason));
     }
 
     /** Whether a voter is removed before its replacement is promoted. */

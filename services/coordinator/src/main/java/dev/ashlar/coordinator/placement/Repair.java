@@ -32,6 +32,8 @@ import dev.ashlar.coordinator.state.StoreRecord;
  *       decommissioned moves away.
  *   <li>A learner without a change is left from a change that ended. One of these repairs uses it. It is removed when
  *       there is none, or when its store lacks the disk space for it and another store has it.
+ *   <li>A seeded shard gets a {@linkplain ShardFacts#storeForSecondLearner second learner} while the first one copies.
+ *       The learner that catches up first is promoted first.
  * </ol>
  */
 public final class Repair {
@@ -183,10 +185,13 @@ public final class Repair {
     private Optional<ClusterCommand> fill(ShardFacts facts) {
         int voters = facts.shard().voters().size();
         int wanted = state.replicasWanted();
-        return voters < wanted
-                ? withLearner(
-                        ShardChange.ADD, facts, Optional.empty(), "it has " + voters + " of " + wanted + " replicas")
-                : Optional.empty();
+        if (voters >= wanted) {
+            return Optional.empty();
+        }
+        String reason = "it has " + voters + " of " + wanted + " replicas";
+        return facts.storeForSecondLearner()
+                .map(store -> start(ShardChange.ADD, facts.shard(), List.of(store), 0, 0, ChangeStep.CREATING, reason))
+                .or(() -> withLearner(ShardChange.ADD, facts, Optional.empty(), reason));
     }
 
     /**
@@ -198,7 +203,8 @@ public final class Repair {
         ShardRecord shard = facts.shard();
         long removes = leaving.map(ReplicaRecord::replica).orElse(0L);
         if (!shard.learners().isEmpty()) {
-            ReplicaRecord learner = shard.learners().getFirst();
+            ReplicaRecord learner =
+                    facts.caughtUpLearner().orElse(shard.learners().getFirst());
             if (facts.damage(learner).isPresent()) {
                 return facts.damage(learner).map(why -> remove(shard, learner, "it is damaged: " + why));
             }

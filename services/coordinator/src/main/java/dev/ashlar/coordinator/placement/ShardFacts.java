@@ -132,6 +132,28 @@ final class ShardFacts {
                 .isPresent();
     }
 
+    /** A learner that could be promoted. */
+    Optional<ReplicaRecord> caughtUpLearner() {
+        return shard.learners().stream().filter(this::isCaughtUp).findFirst();
+    }
+
+    /**
+     * The store for a second learner, while the first one copies a seeded shard. MicroRaft permits two learners. With
+     * several shards, their first copies already take all streams of the seeded store.
+     */
+    Optional<StoreId> storeForSecondLearner() {
+        List<ReplicaRecord> learners = shard.learners();
+        boolean isWanted = state.shards().size() == 1
+                && learners.size() == 1
+                && shard.replicas().size() < state.replicasWanted()
+                && isBeingSeeded()
+                && members()
+                        .filter(seen -> seen.names(learners.getFirst().replica()))
+                        .isPresent()
+                && caughtUpLearner().isEmpty();
+        return isWanted ? new StoreChoice(state, observed, nowMs).choose(shard, Optional.empty()) : Optional.empty();
+    }
+
     /** Whether the shard began from a seed, still lacks voters, and has never lost a replica. */
     private boolean isBeingSeeded() {
         return shard.initial().size() == 1
