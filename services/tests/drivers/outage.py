@@ -119,7 +119,11 @@ class Outage:
         yield from self.peaks("checkpoint")
         for _ in range(self.options.repeat):
             self.lose_disks()
-            yield "seeding: empty disks to three replicas, s", timed(lambda: self.restore(str(file), seeds=True))
+            with clusters.client_process(self.client("served", ["-keys", keys])) as reader:
+                began = time.time()
+                replicated = timed(lambda: self.restore(str(file), seeds=True))
+                yield "seeding: until keys are served, s", float(reader.communicate(timeout=60)[0]) - began
+            yield "seeding: empty disks to three replicas, s", replicated
             yield "seeding: CPU of the cluster, s", self.cpu_seconds()
             if self.command_line:
                 yield "seeding: CPU of the command line, s", self.command_line.ru_utime + self.command_line.ru_stime
@@ -187,6 +191,7 @@ class Outage:
             subprocess.run(command, check=True, stdout=sys.stderr, timeout=TIMEOUT_S)
 
     def restore(self, file: str, seeds: bool = False) -> None:
+        """Returns when the cluster's status shows three voters, which may be after the command has ended."""
         cluster = self.cluster
         if isinstance(cluster, Ashlar):
             start = cluster.start_waiting if seeds else cluster.start
@@ -238,6 +243,17 @@ def new_cluster(system: str, options: argparse.Namespace, folder: Path) -> Ashla
     return LimitedAshlar(options, folder, "http", coordinators=3) if options.limit_memory else Ashlar(options, folder)
 
 
+def options_of_last_release(parser: argparse.ArgumentParser, options: argparse.Namespace) -> argparse.Namespace:
+    """The same options, with the same kind of `ashlar` command from the other checkout."""
+    command = Path(options.ashlar).resolve()
+    if options.cli or options.limit_memory or not command.is_relative_to(clusters.ROOT):
+        parser.error("--last-release needs an --ashlar of this checkout, and neither --cli nor --limit-memory")
+    released = options.last_release.resolve() / command.relative_to(clusters.ROOT)
+    if not released.is_file():
+        parser.error(f"{released} does not exist: build it, or choose another --ashlar")
+    return argparse.Namespace(**vars(options) | {"ashlar": str(released)})
+
+
 def main(work: Path) -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("parts", nargs="*", help="default: " + " ".join(PARTS))
@@ -249,6 +265,7 @@ def main(work: Path) -> None:
     parser.add_argument("--limit-memory", action="store_true", help="of Ashlar's servers, as the manifests do")
     parser.add_argument("--cgroup", type=Path, default=own_cgroup(), help="a writable cgroup, for --limit-memory")
     parser.add_argument("--backup-args", default="", help="further options of `ashlar backup`")
+    parser.add_argument("--last-release", type=Path, help="a built checkout to measure too; see bin/build-release")
     options = clusters.parse_options(parser, offset=8500)
     if not set(options.parts) <= set(PARTS):
         parser.error("the parts are: " + " ".join(PARTS))
@@ -256,12 +273,15 @@ def main(work: Path) -> None:
         parser.error("--rounds, --runs and --repeat must be at least 1")
     if options.limit_memory and "failover" in (options.parts or PARTS):
         parser.error("--limit-memory restarts no server, so name the parts, without failover")
+    systems = dict.fromkeys(clusters.systems(options), options)
+    if options.last_release:
+        systems["release"] = options_of_last_release(parser, options)
     program = clusters.build_go(clusters.BENCHMARK_CLIENTS / "outage", work)
 
     samples: dict[str, dict[str, list[float]]] = {}
-    for system in clusters.systems(options) * options.runs:
-        cluster = new_cluster(system, options, work / system)
-        outage = Outage(cluster, program, options)
+    for system in list(systems) * options.runs:
+        cluster = new_cluster(system, systems[system], work / system)
+        outage = Outage(cluster, program, systems[system])
         with cluster.running():
             time.sleep(clusters.SETTLE_S)
             for part in options.parts or PARTS:
@@ -273,9 +293,10 @@ def main(work: Path) -> None:
         name: {system: round(statistics.median(runs), 1) for system, runs in row.items()}
         for name, row in samples.items()
     }
-    print(f"{'':48}{'Ashlar':>9}{'etcd':>9}")
+    columns = {"ashlar": "Ashlar", "etcd": "etcd"} | ({"release": "release"} if options.last_release else {})
+    print(" " * 48 + "".join(f"{title:>9}" for title in columns.values()))
     for name, row in figures.items():
-        print(f"{name:48}{row.get('ashlar', '-'):>9}{row.get('etcd', '-'):>9}")
+        print(f"{name:48}" + "".join(f"{row.get(system, '-'):>9}" for system in columns))
     print(json.dumps(figures))
 
 
