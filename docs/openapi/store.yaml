@@ -1240,6 +1240,18 @@ paths:
                       \ or formed"
                   shards:
                     type: integer
+                  replicas:
+                    type: integer
+                    description: The voters that each shard should have; 0 if unknown
+                  free_bytes:
+                    type: integer
+                    format: int64
+                    description: "Room for a seed on this store, while the cluster\
+                      \ waits"
+                  revision:
+                    type: integer
+                    format: int64
+                    description: The revision of the seed that a PUT has staged
         "400":
           $ref: "#/components/responses/invalid"
         "401":
@@ -1256,7 +1268,8 @@ paths:
           $ref: "#/components/responses/unavailable"
     put:
       operationId: seed
-      summary: "Starts a waiting cluster from a checkpoint, with its keys closed"
+      summary: "Starts a waiting cluster from a checkpoint or empty, with its keys\
+        \ closed"
       tags:
       - cluster
       parameters:
@@ -1265,6 +1278,12 @@ paths:
         schema:
           type: string
         description: "For the restore Job, the value of the key ashlar/restored"
+      - name: empty
+        in: query
+        schema:
+          $ref: "#/components/schemas/Flag"
+        description: "For a logical restore. The body is then no checkpoint, but JSON\
+          \ with the keyspaces to close, each with name, backup, quota_bytes and requests_per_s"
       requestBody:
         content:
           application/octet-stream:
@@ -1289,6 +1308,18 @@ paths:
                       \ or formed"
                   shards:
                     type: integer
+                  replicas:
+                    type: integer
+                    description: The voters that each shard should have; 0 if unknown
+                  free_bytes:
+                    type: integer
+                    format: int64
+                    description: "Room for a seed on this store, while the cluster\
+                      \ waits"
+                  revision:
+                    type: integer
+                    format: int64
+                    description: The revision of the seed that a PUT has staged
         "400":
           $ref: "#/components/responses/invalid"
         "401":
@@ -1328,6 +1359,18 @@ paths:
                       \ or formed"
                   shards:
                     type: integer
+                  replicas:
+                    type: integer
+                    description: The voters that each shard should have; 0 if unknown
+                  free_bytes:
+                    type: integer
+                    format: int64
+                    description: "Room for a seed on this store, while the cluster\
+                      \ waits"
+                  revision:
+                    type: integer
+                    format: int64
+                    description: The revision of the seed that a PUT has staged
         "400":
           $ref: "#/components/responses/invalid"
         "401":

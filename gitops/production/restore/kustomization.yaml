@@ -5,7 +5,7 @@ kind: Component
 patches:
   - target: {name: restore, annotationSelector: ashlar.dev/omit=unused}
     patch: '[{"op": "remove", "path": "/metadata/annotations/ashlar.dev~1omit"}]'
-  # A new cluster forms no shard until the Job has sent it a checkpoint, or has let it form empty for a logical file.
+  # A new cluster forms no shard until the Job has seeded it, and serves no key until the restore has ended.
   # The annotation is not on the pods, so its removal restarts none.
   - target: {kind: StatefulSet, name: store}
     patch: '{kind: Any, metadata: {name: any, annotations: {ashlar.dev/await-restore: "true"}}}'

@@ -587,7 +587,7 @@ paths:
         '200':
           description: The state of the seeding, and the number of shards that the cluster has or will have
           content:
-            application/json: {schema: {type: object, properties: {state: {type: string, description: 'forming, waiting, receiving, staged, copying, lost or formed'}, shards: {type: integer}}, required: [state, shards]}}
+            application/json: {schema: {type: object, properties: {state: {type: string, description: 'forming, waiting, receiving, staged, copying, lost or formed'}, shards: {type: integer}, replicas: {type: integer, description: 'The voters that each shard should have; 0 if unknown'}, free_bytes: {type: integer, format: int64, description: 'Room for a seed on this store, while the cluster waits'}, revision: {type: integer, format: int64, description: 'The revision of the seed that a PUT has staged'}}, required: [state, shards]}}
         '400': {$ref: '#/components/responses/invalid'}
         '401': {$ref: '#/components/responses/unauthenticated'}
         '403': {$ref: '#/components/responses/forbidden'}
@@ -597,10 +597,11 @@ paths:
         '503': {$ref: '#/components/responses/unavailable'}
     put:
       operationId: seed
-      summary: Starts a waiting cluster from a checkpoint, with its keys closed
+      summary: Starts a waiting cluster from a checkpoint or empty, with its keys closed
       tags: [cluster]
       parameters:
         - {name: mark, in: query, schema: {type: string}, description: 'For the restore Job, the value of the key ashlar/restored'}
+        - {name: empty, in: query, schema: {$ref: '#/components/schemas/Flag'}, description: 'For a logical restore. The body is then no checkpoint, but JSON with the keyspaces to close, each with name, backup, quota_bytes and requests_per_s'}
       requestBody:
         content:
           application/octet-stream: {schema: {type: string, format: binary}}
@@ -608,7 +609,7 @@ paths:
         '200':
           description: The state of the seeding, and the number of shards that the cluster has or will have
           content:
-            application/json: {schema: {type: object, properties: {state: {type: string, description: 'forming, waiting, receiving, staged, copying, lost or formed'}, shards: {type: integer}}, required: [state, shards]}}
+            application/json: {schema: {type: object, properties: {state: {type: string, description: 'forming, waiting, receiving, staged, copying, lost or formed'}, shards: {type: integer}, replicas: {type: integer, description: 'The voters that each shard should have; 0 if unknown'}, free_bytes: {type: integer, format: int64, description: 'Room for a seed on this store, while the cluster waits'}, revision: {type: integer, format: int64, description: 'The revision of the seed that a PUT has staged'}}, required: [state, shards]}}
         '400': {$ref: '#/components/responses/invalid'}
         '401': {$ref: '#/components/responses/unauthenticated'}
         '403': {$ref: '#/components/responses/forbidden'}
@@ -625,7 +626,7 @@ paths:
         '200':
           description: The state of the seeding, and the number of shards that the cluster has or will have
           content:
-            application/json: {schema: {type: object, properties: {state: {type: string, description: 'forming, waiting, receiving, staged, copying, lost or formed'}, shards: {type: integer}}, required: [state, shards]}}
+            application/json: {schema: {type: object, properties: {state: {type: string, description: 'forming, waiting, receiving, staged, copying, lost or formed'}, shards: {type: integer}, replicas: {type: integer, description: 'The voters that each shard should have; 0 if unknown'}, free_bytes: {type: integer, format: int64, description: 'Room for a seed on this store, while the cluster waits'}, revision: {type: integer, format: int64, description: 'The revision of the seed that a PUT has staged'}}, required: [state, shards]}}
         '400': {$ref: '#/components/responses/invalid'}
         '401': {$ref: '#/components/responses/unauthenticated'}
         '403': {$ref: '#/components/responses/forbidden'}

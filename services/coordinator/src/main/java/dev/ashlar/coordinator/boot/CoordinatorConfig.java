@@ -98,8 +98,8 @@ public interface CoordinatorConfig {
     boolean automaticRollout();
 
     /**
-     * Whether a new cluster waits for {@code ashlar restore} instead of forming empty, so that it can start from a
-     * checkpoint. It has no effect once the cluster has shards.
+     * Whether a new cluster waits for {@code ashlar restore} instead of forming empty. It serves no key
+     * until that restore has ended, and can start from a checkpoint. It has no effect once the cluster has shards.
      */
     @WithDefault("false")
     boolean awaitRestore();

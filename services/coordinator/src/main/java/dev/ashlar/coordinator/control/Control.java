@@ -79,7 +79,9 @@ public final class Control {
 
     private boolean paused;
     private volatile int formatOfCoordinators;
-    private volatile boolean awaitsRestore;
+    /** Empty while it is unknown. */
+    private volatile Optional<Boolean> awaitsRestore = Optional.of(false);
+
     private volatile Predicate<String> delaysPlacement = store -> false;
 
     /**
@@ -317,18 +319,19 @@ public final class Control {
                         state, observed, leading.stops().handedOver(state), repairAfterMs, nowMs, wallMs.getAsLong()))
                 : List.of(initialize);
         if (state.initialized()) {
-            Optional<ClusterCommand> placement = commands.stream()
+            Optional<ClusterCommand> ordinary = commands.stream()
                     .filter(command -> command instanceof ClusterCommand.PlaceShards && !isPlacementDelayed(state))
-                    .findFirst()
-                    .flatMap(ordinary ->
-                            seeding(leading, observed, nowMs).placement((ClusterCommand.PlaceShards) ordinary));
+                    .findFirst();
             commands.removeIf(ClusterCommand.PlaceShards.class::isInstance);
-            placement.ifPresent(commands::add);
+            if (ordinary.isPresent()) {
+                Seeding seeding = seeding(leading, observed, nowMs);
+                firstFormat(state).ifPresent(commands::addFirst);
+                seeding.placement((ClusterCommand.PlaceShards) ordinary.get())
+                        .filter(_ -> !seeding.awaitsFormat(state))
+                        .ifPresent(commands::add);
+            }
             commands.addAll(damageEvents(leading, state, observed));
             commands.replaceAll(command -> withCause(command, state, leading, nowMs));
-        }
-        if (commands.stream().anyMatch(ClusterCommand.PlaceShards.class::isInstance)) {
-            firstFormat(state).ifPresent(commands::addFirst);
         }
         List<CompletableFuture<?>> outcomes = new ArrayList<>();
         for (ClusterCommand command : commands) {
@@ -374,7 +377,36 @@ public final class Control {
 
     /** Sets whether a new cluster waits for a restore, instead of forming empty. */
     public void awaitRestore(boolean awaits) {
-        awaitsRestore = awaits;
+        awaitsRestore = Optional.of(awaits);
+    }
+
+    /** Keeps a new cluster from forming until {@link #awaitRestore} is called again. */
+    public void forgetWhetherToAwaitRestore() {
+        awaitsRestore = Optional.empty();
+    }
+
+    /** Why a cluster that has all its stores neither forms nor accepts a seed; empty when it does. */
+    public Optional<String> placementObstacle() {
+        ClusterState state = group.state();
+        long nowMs = monotonicMs.getAsLong();
+        return session().flatMap(leading -> {
+            Observed observed = leading.observations().snapshot();
+            if (InitialPlacement.decide(state, observed, nowMs, 0).isEmpty()) {
+                return Optional.empty();
+            }
+            if (awaitsRestore.isEmpty()) {
+                return Optional.of("waiting for the API server of Kubernetes: the StatefulSet store says whether the"
+                        + " cluster waits for a restore, and has not been read yet. Check the Role rollout, and"
+                        + " that the NetworkPolicies admit the port of the API server");
+            }
+            return Optional.of("waiting for all coordinators: a restore can begin when each of them has responded")
+                    .filter(_ -> seeding(leading, observed, nowMs).awaitsFormat(state));
+        });
+    }
+
+    /** The number of voters that each shard should have. */
+    public int replicasWanted() {
+        return initialized().replicasWanted();
     }
 
     /** The progress of a seeding; unknown when this coordinator does not lead. */
@@ -384,10 +416,12 @@ public final class Control {
         return session()
                 .map(leading -> {
                     Observed observed = leading.observations().snapshot();
+                    Seeding seeding = seeding(leading, observed, nowMs);
                     boolean mayPlace =
                             InitialPlacement.decide(state, observed, nowMs, 0).isPresent()
-                                    && !isPlacementDelayed(state);
-                    return seeding(leading, observed, nowMs).state(state, mayPlace);
+                                    && !isPlacementDelayed(state)
+                                    && !seeding.awaitsFormat(state);
+                    return seeding.state(state, mayPlace);
                 })
                 .orElse(SeedState.UNKNOWN);
     }
@@ -397,14 +431,15 @@ public final class Control {
         reports.keySet().removeIf(store -> observed.store(store)
                 .filter(seen -> seen.freshAt(nowMs))
                 .isEmpty());
-        return new Seeding(awaitsRestore, reports);
+        return new Seeding(awaitsRestore.orElse(true), reports);
     }
 
     private boolean isPlacementDelayed(ClusterState state) {
-        return state.presentStores().stream()
-                .filter(store -> store.presence() == Presence.UP)
-                .map(store -> store.id().name())
-                .anyMatch(delaysPlacement);
+        return awaitsRestore.isEmpty()
+                || state.presentStores().stream()
+                        .filter(store -> store.presence() == Presence.UP)
+                        .map(store -> store.id().name())
+                        .anyMatch(delaysPlacement);
     }
 
     /** Sets the newest data format that all coordinators read. */

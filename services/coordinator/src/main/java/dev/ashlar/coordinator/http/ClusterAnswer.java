@@ -62,6 +62,7 @@ public class ClusterAnswer {
         Health health = leading.isPresent()
                 ? Health.of(state, phases.observed(), node.silentMembers(), phases.nowMs())
                         .during(running.control().seeding())
+                        .delayedBy(running.control().placementObstacle(), node.silentMembers())
                         .with(stores, coordinators)
                         .withVoters(coordinators, group.unhealthy(), group.alarms())
                 : follower(running);

@@ -68,7 +68,9 @@ public class InternalResource {
         HeartbeatRequest valid = Checks.valid(beat);
         // Before the map is read: a store must never hear that the cluster has formed, and lack its shards.
         SeedState seeding = control().seeding();
-        return control().heartbeat(valid).with(cluster.view(), seeding);
+        return control()
+                .heartbeat(valid)
+                .with(cluster.view(), seeding, control().replicasWanted());
     }
 
     /**

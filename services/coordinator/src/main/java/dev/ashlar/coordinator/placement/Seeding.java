@@ -16,7 +16,7 @@ import dev.ashlar.coordinator.state.Presence;
 import dev.ashlar.coordinator.state.ShardRecord;
 
 /**
- * Decisions for a new cluster that starts from a checkpoint (ADR 011). The coordinators' log has only ordinary
+ * Decisions for a new cluster that starts from a seed (ADR 011). The coordinators' log has only ordinary
  * commands.
  *
  * <ol>
@@ -29,6 +29,14 @@ import dev.ashlar.coordinator.state.ShardRecord;
  * @param reports the seeds of the stores whose heartbeats are fresh
  */
 public record Seeding(boolean awaitsRestore, Map<StoreId, SeedState> reports) {
+    /** The data format of a seed's rows. A cluster below it could never open its keys. */
+    private static final int SEED_FORMAT = 4;
+
+    /** Whether the cluster expects a seed, and must first be finalized, which needs every coordinator. */
+    public boolean awaitsFormat(ClusterState state) {
+        return state.meta().formatVersion() < SEED_FORMAT && (waits() || reports.containsValue(SeedState.STAGED));
+    }
+
     /**
      * The first placement, in place of the one that {@link InitialPlacement} has decided; empty while the cluster
      * waits.
@@ -82,14 +90,17 @@ public record Seeding(boolean awaitsRestore, Map<StoreId, SeedState> reports) {
         return shard.initial().size() == 1 && shard.voters().size() < state.replicasWanted();
     }
 
-    /** Whether a shard has lost a voter that its quorum needs, before it ever had all its voters. */
+    /**
+     * Whether a shard has lost the only voter that it ever had. A restore opens no keys before every shard has a second
+     * one, so nothing was served. After that, or if the map cannot tell, a lost disk is an ordinary loss of quorum.
+     */
     private static boolean isLost(ClusterState state) {
         // A cluster that was placed on one store has been serving from it.
         return state.settings().replicasPerShard() > 1
                 && state.shards().values().stream()
                         .filter(shard ->
                                 lacksVoters(state, shard) && shard.replicas().size() == shard.nextReplica() - 1)
-                        .filter(shard -> shard.voters().size() <= 2)
+                        .filter(shard -> shard.voters().size() == 1)
                         .flatMap(shard -> shard.voters().stream())
                         .anyMatch(voter -> state.store(voter.store())
                                 .filter(store -> store.presence() != Presence.LOST)

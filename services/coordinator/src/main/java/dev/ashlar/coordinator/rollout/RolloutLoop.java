@@ -34,7 +34,7 @@ public final class RolloutLoop {
     private static final long FIGURES_EVERY_MS = 5_000;
     private static final long TRANSFER_EVERY_MS = 3_000;
 
-    /** How long a new cluster waits to learn whether its disks must grow. It has to form without the API server too. */
+    /** How long a new cluster waits to learn whether its disks must grow. */
     private static final long FIRST_READ_MS = 30_000;
 
     /** Annotation of the stores' StatefulSet, so that removing it restarts no pod. */
@@ -57,6 +57,9 @@ public final class RolloutLoop {
     private volatile Optional<Report> report = Optional.empty();
     private Optional<Running> running = Optional.empty();
     private Optional<BaselineMeter> meter = Optional.empty();
+    /** Whether the StatefulSet, when it was last seen, told a new cluster to wait for a restore. */
+    private boolean isToldToWait;
+
     private String disksText = "";
     private long writtenMs;
     private long transferredMs;
@@ -131,6 +134,13 @@ public final class RolloutLoop {
                 awaitFirstRead();
             }
             Optional<JsonNode> found = stores(kubernetes, cluster);
+            isToldToWait = found.map(
+                            set -> "true".equals(Resources.annotations(set).get(AWAIT_RESTORE)))
+                    .orElse(isToldToWait);
+            // Before its stores have registered, a new cluster's StatefulSet may simply not exist yet.
+            if (found.isPresent() || !cluster.addresses().isEmpty()) {
+                control.awaitRestore(awaitsRestore || isToldToWait);
+            }
             if (found.isPresent() && kubernetes.awaitsPredecessor(found.get(), nowS())) {
                 // Each patch would make the controller fail once more, and double its delay.
                 report = Optional.of(new Report(Phase.PROGRESSING, REPLACED));
@@ -138,8 +148,6 @@ public final class RolloutLoop {
                 return true;
             }
             if (found.isPresent()) {
-                control.awaitRestore(awaitsRestore
-                        || "true".equals(Resources.annotations(found.get()).get(AWAIT_RESTORE)));
                 JsonNode set = growDisks(kubernetes, disks, found.get());
                 if (StatefulSets.isAutomatic(set)) {
                     set = kubernetes.disown(set);
@@ -160,7 +168,11 @@ public final class RolloutLoop {
         return false;
     }
 
+    /** A cluster that formed without having read its StatefulSet could serve empty in place of its restore. */
     private void awaitFirstRead() {
+        if (!awaitsRestore && !isToldToWait && KubernetesApi.isConfigured(System.getenv())) {
+            control.forgetWhetherToAwaitRestore();
+        }
         long untilMs = control.nowMs() + FIRST_READ_MS;
         control.delayPlacementFor(store -> control.nowMs() < untilMs);
     }

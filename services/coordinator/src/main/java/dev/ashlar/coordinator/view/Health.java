@@ -72,7 +72,7 @@ public record Health(String word, List<String> problems) {
         }
         state.stores().values().forEach(store -> store(state, observed, store, problems));
         problems.addAll(StuckDecommission.of(state, observed, nowMs));
-        silentCoordinators.forEach(name -> problems.add(name + " (coordinator) does not respond"));
+        silentCoordinators.forEach(name -> problems.add(silent(name)));
         if (gathering) {
             return new Health("degraded", List.of(COLLECTING));
         }
@@ -89,13 +89,23 @@ public record Health(String word, List<String> problems) {
                         word,
                         List.of("waiting for a restore: run `ashlar restore`, or see the log of the Job restore."
                                 + " To start empty, remove the component restore or ASHLAR_AWAIT_RESTORE"));
-            case RECEIVING, STAGED ->
-                new Health(word, List.of("waiting for a restore: a store is being seeded from a checkpoint"));
+            case RECEIVING, STAGED -> new Health(word, List.of("waiting for a restore: a store is being seeded"));
             case LOST ->
-                plus(List.of("a disk was lost before the restored data had all its replicas: the cluster needs empty"
+                plus(List.of("a disk was lost before the restored data had a second replica: the cluster needs empty"
                         + " disks, and then the same restore"));
             default -> this;
         };
+    }
+
+    /** This health with the reason why a cluster that has all its stores does not form. */
+    public Health delayedBy(Optional<String> obstacle, List<String> silentCoordinators) {
+        return obstacle.map(why -> new Health(word, List.of(why))
+                        .plus(silentCoordinators.stream().map(Health::silent).toList()))
+                .orElse(this);
+    }
+
+    private static String silent(String coordinator) {
+        return coordinator + " (coordinator) does not respond";
     }
 
     /** This health with a problem for each process that does not simply serve, unless it has one for that already. */

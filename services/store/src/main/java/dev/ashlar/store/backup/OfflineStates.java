@@ -51,6 +51,9 @@ final class OfflineStates implements AutoCloseable {
                             Math.min(item.value().length, Limits.KEY_BYTES_MAX),
                             StandardCharsets.UTF_8))
                     .orElse("");
+            if (view.hasStaleRestoreMark()) {
+                mark = ShardManifest.RESTORE_DONE + mark.substring(ShardManifest.RESTORE_BEGUN.length());
+            }
             int format = state.reader().keyTable().isComplete() ? KeyTableStatus.FORMAT : KeyTableStatus.FORMAT - 1;
             return new ShardManifest(
                     shard, format, String.valueOf(RocksDB.rocksdbVersion()), view.revision(), keys, keyspaces, mark);

@@ -3,7 +3,9 @@ package dev.ashlar.store.backup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
@@ -20,12 +22,12 @@ import dev.ashlar.access.audit.Actor;
 import dev.ashlar.access.audit.LogLine;
 import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.common.backup.BackupException;
-import dev.ashlar.common.backup.BackupHeader;
-import dev.ashlar.common.backup.CheckpointFile;
 import dev.ashlar.common.cluster.SeedState;
+import dev.ashlar.common.disk.FreeSpace;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
+import dev.ashlar.raft.transport.NoDiskSpaceException;
 import dev.ashlar.store.api.Bodies;
 import dev.ashlar.store.api.Connections;
 import dev.ashlar.store.api.JsonText;
@@ -38,8 +40,9 @@ import dev.ashlar.store.replica.Replicas;
 import dev.ashlar.store.replica.Seed;
 
 /**
- * {@code /v1/seed}: the start of a new cluster from a checkpoint (ADR 011). {@code GET} reports the progress,
- * {@code PUT} has the file as its body and stages it on this store, and {@code DELETE} lets the cluster form empty.
+ * {@code /v1/seed}: the start of a new cluster that waits for a restore (ADR 011). {@code GET} reports the progress.
+ * {@code PUT} stages a seed on this store: the checkpoint in its body, or with {@code empty=true} a closed one without
+ * keys. {@code DELETE} lets the cluster form empty and open.
  */
 @Singleton
 public class SeedRoute {
@@ -55,6 +58,7 @@ public class SeedRoute {
     private final RouteSupport calls;
     private final Bodies bodies;
     private final AuditLog audit;
+    private final Path dataDirectory;
     private final long freeBytesMin;
 
     @Inject
@@ -74,19 +78,23 @@ public class SeedRoute {
         this.calls = calls;
         this.bodies = bodies;
         this.audit = audit;
+        this.dataDirectory = Path.of(config.dataDir());
         this.freeBytesMin = 2 * config.minFreeBytes() + config.walSegmentBytes();
     }
 
     void register(@Observes Router router) {
         calls.on(router, HttpCall.SEED, (request, _) -> {
             boolean isPut = request.method().equals(HttpMethod.PUT);
-            QueryString query = QueryString.parse(request.query(), isPut ? Set.of("mark") : Set.of());
+            QueryString query = QueryString.parse(request.query(), isPut ? Set.of("mark", "empty") : Set.of());
             if (isPut) {
-                receive(request, Optional.of(query.text("mark")).filter(mark -> !mark.isEmpty()));
+                receive(
+                        request,
+                        query.flag("empty"),
+                        Optional.of(query.text("mark")).filter(mark -> !mark.isEmpty()));
             } else if (request.method().equals(HttpMethod.DELETE)) {
                 decline(request);
             } else {
-                respond(request);
+                respond(request, OptionalLong.empty());
             }
         });
     }
@@ -99,10 +107,17 @@ public class SeedRoute {
                 : map.seeding();
     }
 
-    private void respond(HttpServerRequest request) {
+    /** @param revision of the seed that this request has staged */
+    private void respond(HttpServerRequest request, OptionalLong revision) {
         calls.json(request, 200, JsonText.object(json -> {
             json.writeStringField("state", state().word());
             json.writeNumberField("shards", map.shards());
+            json.writeNumberField("replicas", map.replicasWanted());
+            if (revision.isPresent()) {
+                json.writeNumberField("revision", revision.getAsLong());
+            } else if (state() == SeedState.WAITING) {
+                json.writeNumberField("free_bytes", Math.max(0, FreeSpace.of(dataDirectory) - freeBytesMin));
+            }
         }));
     }
 
@@ -123,10 +138,11 @@ public class SeedRoute {
         run(request, () -> {
             seed.decline();
             audit.event("seed_declined", actor, "let the cluster form empty");
+            return OptionalLong.empty();
         });
     }
 
-    private void receive(HttpServerRequest request, Optional<String> mark) {
+    private void receive(HttpServerRequest request, boolean isEmpty, Optional<String> mark) {
         bodies.check(request);
         Seed seed = awaitedSeed();
         Actor actor = audit.actor(request);
@@ -135,7 +151,7 @@ public class SeedRoute {
         bodies.sendContinue(request);
         run(request, () -> {
             try {
-                stage(seed, body, mark, actor);
+                return OptionalLong.of(stage(seed, body, isEmpty, mark, actor));
             } catch (IOException | ApiException failed) {
                 // Most clients read a response only after they have sent their request.
                 body.transferTo(OutputStream.nullOutputStream());
@@ -144,16 +160,20 @@ public class SeedRoute {
         });
     }
 
-    private void stage(Seed seed, InputStream body, Optional<String> mark, Actor actor) throws IOException {
+    private long stage(Seed seed, InputStream body, boolean isEmpty, Optional<String> mark, Actor actor)
+            throws IOException {
         seed.begin();
         try {
             membership.reportSeed();
-            BackupHeader header = new SeedStaging(seed, map.shards(), freeBytesMin).stage(body, mark);
+            SeedStaging staging = new SeedStaging(seed, map.shards(), freeBytesMin);
+            SeedStaging.Staged staged = isEmpty ? staging.empty(body, mark) : staging.checkpoint(body, mark);
             seed.commit();
             audit.event(
                     "restore_started",
                     actor,
-                    "seed the cluster from checkpoint " + LogLine.escape(CheckpointFile.restoreId(header)));
+                    (isEmpty ? "form the cluster closed, for backup " : "seed the cluster from checkpoint ")
+                            + LogLine.escape(staged.restoreId()));
+            return staged.revision();
         } finally {
             if (seed.state() == SeedState.RECEIVING) {
                 seed.abort();
@@ -163,7 +183,8 @@ public class SeedRoute {
 
     @FunctionalInterface
     private interface Task {
-        void run() throws IOException;
+        /** Returns the revision of the seed that it has staged. */
+        OptionalLong run() throws IOException;
     }
 
     /** Runs a task on a thread that may block, and responds. */
@@ -171,8 +192,8 @@ public class SeedRoute {
         Context context = vertx.getOrCreateContext();
         Thread.ofPlatform().daemon().name("seed").start(() -> {
             try {
-                task.run();
-                context.runOnContext(_ -> respond(request));
+                OptionalLong revision = task.run();
+                context.runOnContext(_ -> respond(request, revision));
             } catch (IOException | RuntimeException failed) {
                 LOG.warnf("no seed was staged: %s", failed.getMessage());
                 context.runOnContext(_ -> calls.fail(request, problem(failed)));
@@ -183,11 +204,18 @@ public class SeedRoute {
     }
 
     private static ApiException problem(Exception failed) {
-        return failed instanceof ApiException refused
-                ? refused
-                : new ApiException(
-                        failed instanceof BackupException ? ErrorCode.INVALID_ARGUMENT : ErrorCode.INTERNAL,
-                        "the checkpoint was not accepted: " + failed.getMessage()
-                                + ". Nothing was kept, and the cluster still waits for a restore");
+        if (failed instanceof ApiException refused) {
+            return refused;
+        }
+        ErrorCode code =
+                switch (failed) {
+                    case BackupException _ -> ErrorCode.INVALID_ARGUMENT;
+                    case NoDiskSpaceException _ -> ErrorCode.DISK_FULL;
+                    default -> ErrorCode.INTERNAL;
+                };
+        String why = code == ErrorCode.DISK_FULL ? "this store has no room for all its shards" : failed.getMessage();
+        return new ApiException(
+                code,
+                "the seed was not accepted: " + why + ". Nothing was kept, and the cluster still waits for a restore");
     }
 }

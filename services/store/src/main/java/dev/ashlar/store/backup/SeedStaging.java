@@ -4,25 +4,44 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 
 import dev.ashlar.common.backup.BackupException;
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupReader;
 import dev.ashlar.common.backup.CheckpointFile;
+import dev.ashlar.common.backup.EmptySeed;
 import dev.ashlar.common.backup.ShardManifest;
 import dev.ashlar.common.key.ShardHash;
+import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.raft.state.StateDamagedException;
 import dev.ashlar.raft.transport.SnapshotStream;
+import dev.ashlar.store.kv.EmptySeedShard;
 import dev.ashlar.store.kv.KvStateMachine;
 import dev.ashlar.store.kv.SeedReset;
 import dev.ashlar.store.replica.Replicas;
 import dev.ashlar.store.replica.Seed;
 
-/** Unpacks a checkpoint into a store's {@link Seed}, compares each shard with its manifest, and resets it. Blocks. */
+/** Writes a store's {@link Seed}, from a checkpoint or empty. Blocks. */
 record SeedStaging(Seed seed, int shards, long freeBytesMin) {
-    /** @param mark the value of the restore Job's key */
-    BackupHeader stage(InputStream file, Optional<String> mark) throws IOException {
+    /** 5,000 keyspaces with the longest names and limits need about 1.3 MiB. */
+    private static final int EMPTY_SEED_BYTES_MAX = 2 << 20;
+
+    private static final int RESTORE_ID_CHARS_MAX = 100;
+
+    /** @param revision of the seed's shards before their first change */
+    record Staged(String restoreId, long revision) {}
+
+    /**
+     * Unpacks a checkpoint, compares each shard with its manifest, and resets it.
+     *
+     * @param mark the value of the key that records the restore
+     */
+    Staged checkpoint(InputStream file, Optional<String> mark) throws IOException {
         BackupHeader header = CheckpointFile.readHeader(file);
         if (header.shards() != shards) {
             throw new BackupException("it has " + header.shards() + " shards, and the cluster has " + shards);
@@ -46,15 +65,64 @@ record SeedStaging(Seed seed, int shards, long freeBytesMin) {
                                 "the keys of shard " + shard + " do not match its manifest: the backup is damaged");
                     }
                     new SeedReset(state, shard == Replicas.KEYSPACES)
-                            .run(
-                                    CheckpointFile.restoreId(header),
-                                    nowMs,
-                                    revision,
-                                    mark.filter(_ -> ShardHash.shardOf(ShardManifest.RESTORE_MARK, shards) == shard));
+                            .run(CheckpointFile.restoreId(header), nowMs, revision, markIn(shard, mark));
                 }
             }
         }
-        return header;
+        return new Staged(CheckpointFile.restoreId(header), revision);
+    }
+
+    /** Writes the {@link EmptySeed} that the JSON describes. */
+    Staged empty(InputStream json, Optional<String> mark) throws IOException {
+        EmptySeed empty = parse(json.readNBytes(EMPTY_SEED_BYTES_MAX));
+        long nowMs = System.currentTimeMillis();
+        try (OfflineStates states = new OfflineStates()) {
+            for (int shard = 0; shard < shards; shard++) {
+                try (KvStateMachine state = states.open(Files.createDirectories(seed.shard(shard)))) {
+                    EmptySeedShard written = new EmptySeedShard(state, shards, nowMs);
+                    if (shard == Replicas.KEYSPACES) {
+                        written.closeKeyspaces(empty);
+                    }
+                    written.finish(markIn(shard, mark));
+                }
+            }
+        }
+        return new Staged(empty.restoreId(), BackupReader.revisionAfter(0, nowMs));
+    }
+
+    private static EmptySeed parse(byte[] body) throws BackupException {
+        EmptySeed seed;
+        try {
+            seed = new EmptySeed(new JsonObject(Buffer.buffer(body))
+                    .getJsonArray("keyspaces").stream()
+                            .map(JsonObject.class::cast)
+                            .map(each -> new EmptySeed.Keyspace(
+                                    Objects.requireNonNull(each.getString("name")),
+                                    Objects.requireNonNull(each.getString("backup")),
+                                    each.getLong("quota_bytes"),
+                                    each.getInteger("requests_per_s")))
+                            .toList());
+        } catch (RuntimeException malformed) {
+            throw new BackupException("the body must be JSON of at most " + EMPTY_SEED_BYTES_MAX
+                    + " bytes, with 'keyspaces' that have 'name', 'backup', 'quota_bytes' and 'requests_per_s'");
+        }
+        if (seed.keyspaces().isEmpty() || !seed.keyspaces().stream().allMatch(SeedStaging::isValid)) {
+            throw new BackupException("there must be a keyspace, and each needs a valid name, no negative limit, and"
+                    + " a 'backup' of 1 to " + RESTORE_ID_CHARS_MAX + " characters");
+        }
+        return seed;
+    }
+
+    private static boolean isValid(EmptySeed.Keyspace keyspace) {
+        return Keyspaces.isName(keyspace.name())
+                && !keyspace.restoreId().isEmpty()
+                && keyspace.restoreId().length() <= RESTORE_ID_CHARS_MAX
+                && keyspace.quotaBytes() >= 0
+                && keyspace.requestsPerS() >= 0;
+    }
+
+    private Optional<String> markIn(int shard, Optional<String> mark) {
+        return mark.filter(_ -> ShardHash.shardOf(ShardManifest.RESTORE_MARK, shards) == shard);
     }
 
     private KvStateMachine open(OfflineStates states, ShardManifest saved) throws IOException {

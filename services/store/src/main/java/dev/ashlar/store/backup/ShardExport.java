@@ -9,6 +9,7 @@ import java.util.Optional;
 import dev.ashlar.backup.file.EtcdRow;
 import dev.ashlar.common.backup.BackupItem;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
+import dev.ashlar.common.backup.ShardManifest;
 import dev.ashlar.common.backup.ShardSection;
 import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.common.backup.UnfinishedRestore;
@@ -27,6 +28,9 @@ import dev.ashlar.store.kv.row.Item;
  * Writes the items of a shard, then its keyspaces, as a section of a backup. What has expired, and what is left of a time to live, is told
  * by the shard's own time at the view: by the clock of this machine, which may be ahead or be that of a much later day,
  * keys would be left out that every reader of the view sees.
+ *
+ * <p>A {@linkplain KvView#hasStaleRestoreMark stale mark} is left out, since every release would take the file for the
+ * backup of a partly restored cluster.
  */
 public final class ShardExport {
     private ShardExport() {}
@@ -116,13 +120,20 @@ public final class ShardExport {
     }
 
     private static void writeItems(KvView view, ShardSection section) throws IOException {
+        boolean hasStaleMark = view.hasStaleRestoreMark();
         Optional<String> after = Optional.empty();
         for (List<Item> part = view.items(after); !part.isEmpty(); part = view.items(after)) {
             for (Item item : part) {
-                addUnlessExpired(item, view.timeMs(), section);
+                if (!(hasStaleMark && isMark(item))) {
+                    addUnlessExpired(item, view.timeMs(), section);
+                }
             }
             after = Optional.of(part.getLast().key());
         }
+    }
+
+    private static boolean isMark(Item item) {
+        return item.key().equals(ShardManifest.RESTORE_MARK);
     }
 
     private static void addUnlessExpired(Item item, long timeMs, ShardSection section) throws IOException {
@@ -143,10 +154,14 @@ public final class ShardExport {
             throws IOException {
         begin(entry, section);
         int keyspace = entry.getNumber();
+        boolean hasStaleMark = view.isKeyTable(keyspace) && view.hasStaleRestoreMark();
         for (List<KvView.Saved> part = view.keyspace(keyspace, Optional.empty());
                 !part.isEmpty();
                 part = view.keyspace(keyspace, Optional.of(part.getLast().row()))) {
             for (KvView.Saved saved : part) {
+                if (hasStaleMark && saved.item().filter(ShardExport::isMark).isPresent()) {
+                    continue;
+                }
                 SavedRow row = saved.row();
                 Optional<Item> item = withItems ? saved.item() : Optional.empty();
                 if (saved.isCopyOfExpiringKey()) {

@@ -16,6 +16,7 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.forward.RequestDeadlines;
 import dev.ashlar.store.kv.command.KeyspaceRef;
+import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.replica.Replica;
 
@@ -59,14 +60,16 @@ public class LeaderReads {
      * @param none the message of the 404
      */
     public void read(HttpServerRequest request, String name, int shard, Query query, String none) {
-        reads.read(exchange(request, name, shard), ReadOptions.PLAIN, (pending, options, replica) -> query.run(replica)
+        reads.read(exchange(request, name, shard), ReadOptions.PLAIN, (pending, options, replica) -> query.run(
+                        open(replica))
                 .ifPresentOrElse(
                         found -> respond(pending, replica, found), () -> pending.fail(ErrorCode.NOT_FOUND, none)));
     }
 
     /** Runs an asynchronous read on the shard's leader, and responds with 200 and the result, or with the error. */
     public void read(HttpServerRequest request, String name, int shard, AsyncQuery query) {
-        reads.read(exchange(request, name, shard), ReadOptions.PLAIN, (pending, options, replica) -> query.run(replica)
+        reads.read(exchange(request, name, shard), ReadOptions.PLAIN, (pending, options, replica) -> query.run(
+                        open(replica))
                 .whenComplete((found, failed) -> pending.onLoop(() -> {
                     if (failed == null) {
                         respond(pending, replica, found);
@@ -79,6 +82,13 @@ public class LeaderReads {
                                                 ErrorCode.INTERNAL, "it cannot be read: " + cause.getMessage()));
                     }
                 })));
+    }
+
+    private static Replica open(Replica replica) {
+        if (replica.kv().keyTable().isBeingRestored()) {
+            throw KeyTableStatus.closedError();
+        }
+        return replica;
     }
 
     private PendingRequest exchange(HttpServerRequest request, String name, int shard) {

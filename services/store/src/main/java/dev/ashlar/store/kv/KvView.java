@@ -1,6 +1,7 @@
 package dev.ashlar.store.kv;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.function.LongConsumer;
 import com.google.protobuf.ByteString;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.backup.ShardManifest;
 import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyspaceList;
@@ -160,6 +162,21 @@ public final class KvView implements AutoCloseable {
     /** Whether a restore has closed the keys to clients. */
     public boolean isClosed() throws IOException {
         return shard.isClosed(view);
+    }
+
+    /**
+     * Whether the key {@value ShardManifest#RESTORE_MARK} says that a restore has begun, although the keys are open. In
+     * data format 4 that restore has ended, or has written nothing. Older formats cannot close their keys, so there the
+     * key is the only sign of an unfinished restore.
+     */
+    public boolean hasStaleRestoreMark() throws IOException {
+        return ShardKeys.keyTable(rows)
+                        .filter(table -> !table.getMigrating() && !table.getClosed())
+                        .isPresent()
+                && get(ShardManifest.RESTORE_MARK)
+                        .filter(mark -> new String(mark.value(), StandardCharsets.UTF_8)
+                                .startsWith(ShardManifest.RESTORE_BEGUN))
+                        .isPresent();
     }
 
     /** The keyspaces of the shard. */

@@ -1,7 +1,6 @@
 package dev.ashlar.store.kv;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +9,6 @@ import java.util.Optional;
 import com.google.protobuf.ByteString;
 
 import dev.ashlar.common.backup.BackupException;
-import dev.ashlar.common.backup.ShardManifest;
 import dev.ashlar.etcd.proto.Cleaning;
 import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
@@ -21,12 +19,7 @@ import dev.ashlar.mvcc.KeyspaceReset;
 import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.mvcc.RowKeys;
 import dev.ashlar.mvcc.Table;
-import dev.ashlar.raft.LogEntry;
-import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.store.kv.command.KvCommand;
-import dev.ashlar.store.kv.command.KvCommandCodec;
-import dev.ashlar.store.kv.command.KvEnvelope;
-import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.kv.row.Keys;
 import dev.ashlar.store.kv.row.Rows;
 import dev.ashlar.store.kv.row.ShardCounters;
@@ -37,8 +30,6 @@ import dev.ashlar.store.kv.row.ShardCounters;
  */
 public final class SeedReset {
     private static final int STEP_ROWS = 2_000;
-    /** Entries that the seed skips, so that an empty learner never seems to have almost caught up. */
-    private static final long SKIPPED_ENTRIES = 1_000_000;
     /**
      * Opening a keyspace raises its revision again, by the shard's clock, which may not have advanced since the reset.
      * Without this lag the revision would then jump to a round number, the same one in every seeding of the file.
@@ -46,12 +37,14 @@ public final class SeedReset {
     private static final long REVISION_LAG_MS = 200;
 
     private final KvStateMachine state;
+    private final SeedEntries entries;
     private final KeyTableRow keyTable;
     private final boolean hasKeyspaces;
 
     /** @param hasKeyspaces whether this is shard 0 */
     public SeedReset(KvStateMachine state, boolean hasKeyspaces) throws IOException {
         this.state = state;
+        this.entries = new SeedEntries(state);
         this.hasKeyspaces = hasKeyspaces;
         this.keyTable = state.reader()
                 .keyTable()
@@ -67,7 +60,6 @@ public final class SeedReset {
      * @param mark the value for the restore Job's key, if this shard has that key
      */
     public void run(String restoreId, long nowMs, long revision, Optional<String> mark) throws IOException {
-
         List<Integer> numbers = new ArrayList<>(hasKeyspaces ? settleKeyspaces() : List.of());
         if (keyTable.getKeyspace() == Keyspaces.UNLISTED) {
             numbers.add(Keyspaces.UNLISTED);
@@ -91,25 +83,17 @@ public final class SeedReset {
         }
         state.reload();
         if (mark.isPresent()) {
-            // A full keyspace refuses the put, and must not keep the mark of the saved cluster.
-            apply(new KvCommand.Delete(ShardManifest.RESTORE_MARK, Precondition.NONE));
-            apply(new KvCommand.Put(
-                    ShardManifest.RESTORE_MARK,
-                    mark.get().getBytes(StandardCharsets.UTF_8),
-                    "text/plain",
-                    Precondition.NONE,
-                    0));
+            entries.mark(mark.get());
         }
-        apply(new KvCommand.Closing(true));
-        state.advance(state.appliedIndex() + SKIPPED_ENTRIES);
+        entries.apply(new KvCommand.Closing(true));
+        entries.end();
         state.edit(rows -> {
             for (int number : numbers) {
                 new KeyspaceReset(rows, number).close(number == Keyspaces.UNLISTED ? "" : restoreId);
             }
             return null;
         });
-        // A snapshot flushes and reports a failure, which closing the state would only log.
-        state.snapshot().close();
+        entries.flush();
     }
 
     /** Finishes the revocations of leases, drops unfinished migrations, and returns the keyspaces that remain. */
@@ -119,12 +103,13 @@ public final class SeedReset {
                 List.copyOf(state.reader().keyspaces().byName().values())) {
             int number = entry.getNumber();
             if (state.reader().readKeyspace(number, Keyspace::isBeingCopied)) {
-                apply(KeyspaceCommand.newBuilder()
+                entries.apply(KeyspaceCommand.newBuilder()
                         .setDeletion(KeyspaceDeletion.newBuilder().setName(entry.getName())));
                 continue;
             }
             while (state.reader().readKeyspace(number, Keyspace::isRevoking)) {
-                apply(KeyspaceCommand.newBuilder().setKeyspace(number).setCleaning(Cleaning.getDefaultInstance()));
+                entries.apply(
+                        KeyspaceCommand.newBuilder().setKeyspace(number).setCleaning(Cleaning.getDefaultInstance()));
             }
             numbers.add(number);
         }
@@ -180,18 +165,5 @@ public final class SeedReset {
                         : Optional.of(found.getLast().getKey());
             });
         }
-    }
-
-    private void apply(KvCommand command) throws IOException {
-        apply(KvCommandCodec.encode(KvEnvelope.of(command, 0, Optional.empty())));
-    }
-
-    private void apply(KeyspaceCommand.Builder command) throws IOException {
-        apply(KeyspaceSubmission.encode(command.build()));
-    }
-
-    private void apply(byte[] command) throws IOException {
-        state.apply(new LogEntry(state.appliedIndex() + 1, List.of(command), List.of()));
-        state.endOfTurn();
     }
 }

@@ -87,7 +87,7 @@ final class ShardKeys {
     }
 
     KeyTableStatus status() {
-        return new KeyTableStatus(row, table.map(MvccKeyspace::nextCleaningMs).orElse(Long.MAX_VALUE));
+        return new KeyTableStatus(row, table.map(MvccKeyspace::nextCleaningMs).orElse(Long.MAX_VALUE), isBeingCopied());
     }
 
     /** See {@link MvccKeyspace#changesBeforeCleaning}. Writes of older data formats never clean. */

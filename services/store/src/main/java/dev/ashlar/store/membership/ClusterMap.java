@@ -46,6 +46,7 @@ public class ClusterMap {
     private volatile Optional<List<String>> warnings = Optional.empty();
     private volatile boolean confirmed;
     private volatile SeedState seeding = SeedState.UNKNOWN;
+    private volatile int replicasWanted;
     private volatile int finalizedFormat;
     private volatile Runnable onUpdate = () -> {};
     private MapFile file;
@@ -84,6 +85,11 @@ public class ClusterMap {
     public SeedState seeding() {
         SeedState reported = seeding;
         return reported == SeedState.UNKNOWN && view.state().map().isEmpty() ? SeedState.FORMING : reported;
+    }
+
+    /** The number of voters that each shard should have; 0 while no coordinator has said so. */
+    public int replicasWanted() {
+        return replicasWanted;
     }
 
     /** Whether a coordinator has responded to a heartbeat of this process. Until then the map is that of the disk. */
@@ -177,6 +183,7 @@ public class ClusterMap {
                 addressesOf(coordinators, old.coordinators()));
         finalizedFormat = response.format(); // before the map, which may make the store ready
         view = view(state);
+        replicasWanted = response.replicasWanted();
         seeding = SeedState.of(response.seed());
         confirmed = true;
         onUpdate.run();

@@ -30,6 +30,7 @@ import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
 import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.kv.history.HistoryEvent;
+import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.membership.CutOffShards;
 
@@ -49,6 +50,7 @@ import dev.ashlar.store.membership.CutOffShards;
  *       the current state.
  *   <li>A store that hears nothing of a shard for a while ends the watches of that shard, so that their clients go to
  *       another store.
+ *   <li>A shard that is being restored has no watches. Listeners stay, since their reads and locks are refused.
  *   <li>Without watches and listeners the thread sleeps.
  * </ol>
  */
@@ -125,6 +127,11 @@ public class Feed {
         long[] position = cursor.map(
                         text -> WatchCursor.decode(text, map.state().clusterId(), map.shards()))
                 .orElse(new long[0]);
+        for (int shard = 0; shard < map.shards(); shard++) {
+            if (filter.concerns(shard) && source.local(shard).isPresent() && source.isBeingRestored(shard)) {
+                throw KeyTableStatus.closedError();
+            }
+        }
         Runnable leave = admit(filter.text().length() + Long.BYTES * map.shards());
         Subscription subscription = new Subscription(filter, context, sink, position, System.nanoTime(), unsent, leave);
         submit(() -> catchUp.add(subscription));
@@ -283,6 +290,11 @@ public class Feed {
         long nowNanos = System.nanoTime();
         long[] before = tailer.positions().clone();
         boolean busy = tailer.advance(nowNanos, this::event, this::compacted);
+        for (int shard = 0; shard < before.length; shard++) {
+            if (tailer.positions()[shard] >= 0 && source.isBeingRestored(shard)) {
+                endWatchesOf(shard, KeyTableStatus.closedError().getMessage());
+            }
+        }
         deliver(before);
         notifyReady();
         busy |= catchUp.run(nowNanos, this::join);
@@ -419,7 +431,10 @@ public class Feed {
     }
 
     private void endWatchesOf(int shard) {
-        String why = "this store receives no changes of shard " + shard + "; watch through another store";
+        endWatchesOf(shard, "this store receives no changes of shard " + shard + "; watch through another store");
+    }
+
+    private void endWatchesOf(int shard, String why) {
         groups.all().stream()
                 .filter(group -> group.filter().concerns(shard))
                 .flatMap(group -> group.all().stream())

@@ -2,7 +2,9 @@ package dev.ashlar.store.watch;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -27,6 +29,9 @@ public class RowSource {
     /** Header by which a store says that it can read {@link HistoryRows.Row#laterKeys}. Release 0.4.0 ignores it. */
     public static final String LATER_KEYS = "Ashlar-Later-Keys";
 
+    /** Header of a response whose shard is being restored. Releases before 0.7.0 neither send nor read it. */
+    public static final String RESTORING = "Ashlar-Restoring";
+
     /** Staleness up to which the local replica is used, in milliseconds. */
     private static final long STALENESS_MS_MAX = 5_000;
 
@@ -34,6 +39,9 @@ public class RowSource {
     private final Leaders leaders;
     private final Forwarder forwarder;
     private final Vertx vertx;
+    /** The shards that were being restored when another store last sent their rows. */
+    private final Set<Integer> restoringElsewhere = ConcurrentHashMap.newKeySet();
+
     private Context context;
 
     @Inject
@@ -47,6 +55,13 @@ public class RowSource {
     /** Returns the local replica if it is intact and fresh enough. */
     Optional<Replica> local(int shard) {
         return Optional.ofNullable(replicas.of(shard)).filter(this::isFresh);
+    }
+
+    /** Whether a restore has closed the keys of a shard, by the source of the last {@link #read}. */
+    boolean isBeingRestored(int shard) {
+        return local(shard)
+                .map(replica -> replica.kv().keyTable().isBeingRestored())
+                .orElseGet(() -> restoringElsewhere.contains(shard));
     }
 
     private boolean isFresh(Replica replica) {
@@ -82,7 +97,7 @@ public class RowSource {
                 path(shard) + "?after=" + after + "&bytes=" + bytesMax,
                 MultiMap.caseInsensitiveMultiMap().set(LATER_KEYS, "true"),
                 null,
-                result -> onResponse(result, rows)));
+                result -> onResponse(shard, result, rows)));
         return rows;
     }
 
@@ -91,10 +106,16 @@ public class RowSource {
         return "/internal/v1/shards/" + shard + "/history";
     }
 
-    private static void onResponse(Forwarded result, CompletableFuture<HistoryRows> rows) {
-        Optional<HistoryRows> read = result instanceof Forwarded.Answered answer && answer.status() == 200
-                ? HistoryRows.decode(answer.body().getBytes())
-                : Optional.empty();
+    private void onResponse(int shard, Forwarded result, CompletableFuture<HistoryRows> rows) {
+        Optional<HistoryRows> read = Optional.empty();
+        if (result instanceof Forwarded.Answered answer && answer.status() == 200) {
+            read = HistoryRows.decode(answer.body().getBytes());
+            if (answer.headers().contains(RESTORING)) {
+                restoringElsewhere.add(shard);
+            } else {
+                restoringElsewhere.remove(shard);
+            }
+        }
         if (read.isPresent()) {
             rows.complete(read.get());
         } else {

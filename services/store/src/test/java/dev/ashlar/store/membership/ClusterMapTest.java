@@ -91,7 +91,8 @@ class ClusterMapTest {
     }
 
     private void heartbeat(List<StoreInfo> stores, List<CoordinatorInfo> coordinators) {
-        map.update(new HeartbeatResponse(false, 0, List.of(), stores, List.of(), 4, 0, coordinators, null, null, null));
+        map.update(
+                new HeartbeatResponse(false, 0, List.of(), stores, List.of(), 4, 0, coordinators, null, null, null, 0));
         map.save();
     }
 

@@ -10,6 +10,7 @@ import java.util.Optional;
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.CheckpointFile;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
+import dev.ashlar.common.backup.ShardManifest;
 
 /** What both kinds of backup file say about themselves: a logical backup, and a checkpoint. */
 public sealed interface Backup permits Contents, Checkpoint {
@@ -62,11 +63,12 @@ public sealed interface Backup permits Contents, Checkpoint {
 
     /**
      * Why this backup must not take the place of an older one, as a predicate such as "has no keys"; empty if it may.
-     * The cluster that replaces a lost one is often backed up before it has been restored.
+     * The cluster that replaces a lost one is often backed up before it has been restored. Since 0.7.0, only the
+     * file of a cluster below data format 4 can have the mark of a restore that has begun.
      */
     default Optional<String> shortcoming() {
         if (restoreMark()
-                .filter(state -> state.startsWith(Contents.RESTORE_BEGUN))
+                .filter(state -> state.startsWith(ShardManifest.RESTORE_BEGUN))
                 .isPresent()) {
             return Optional.of("comes from a partly restored cluster");
         }

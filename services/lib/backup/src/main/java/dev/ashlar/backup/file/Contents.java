@@ -22,11 +22,7 @@ import dev.ashlar.common.backup.ShardSummary;
 
 /** What a logical backup contains, as found by reading it to its verified end. */
 public final class Contents implements Backup {
-    /** Key in which the restore Job keeps its state. */
     public static final String RESTORE_MARK = ShardManifest.RESTORE_MARK;
-
-    /** Prefix of that key's value until the restore is complete; the name of the file follows. */
-    public static final String RESTORE_BEGUN = "begun ";
 
     public static final String DEFAULT = "default";
 
@@ -227,6 +223,12 @@ public final class Contents implements Backup {
         return name.equals(DEFAULT) && lacksRowsOfSharedKeys()
                 ? keyBytes - expiringBytes
                 : keyspace(name).map(saved -> saved.rowBytes).orElse(0L);
+    }
+
+    /** Number of the keys without a ttl that a keyspace has after a restore into as many shards. */
+    public long lastingKeys(String name) {
+        long saved = keyspace(name).map(Keyspace::keys).orElse(0L);
+        return name.equals(DEFAULT) && header().shards() == 1 ? Math.max(saved, keysWithoutTtl) : saved;
     }
 
     /** Number of keys that are saved as those of the keyspace {@code default}. */

@@ -56,14 +56,19 @@ record JobSettings(Map<String, String> environment) {
 
     private String awaitClusterId(ApiClient stores) throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + timeout().toNanos();
+        String cause = "";
         do {
             JsonValue view = JsonValue.parse(stores.ask(Call.get("/v1/cluster")).body());
             if (view.path("shards").size() > 0 || SeedStatus.of(stores).state() == SeedState.WAITING) {
                 return view.path("cluster_id").asText();
             }
+            if (!cause.equals(SeedStatus.forming(view))) {
+                cause = SeedStatus.forming(view);
+                System.out.println("restore: waiting, since " + cause);
+            }
             TimeUnit.SECONDS.sleep(1);
         } while (System.nanoTime() - deadlineNanos < 0);
-        throw new IOException("the cluster has no shards yet. Nothing was changed");
+        throw new IOException("the cluster has no shards yet: " + cause + ". Nothing was changed");
     }
 
     /** Without the variable a restore writes no temporary file: a pod is evicted when a volume exceeds its limit. */

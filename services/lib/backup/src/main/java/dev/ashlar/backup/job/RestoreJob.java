@@ -1,42 +1,38 @@
 package dev.ashlar.backup.job;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.Conversion;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.restore.CommandLines;
-import dev.ashlar.backup.restore.KeyGate;
 import dev.ashlar.backup.restore.RefusedException;
 import dev.ashlar.backup.restore.Request;
 import dev.ashlar.backup.restore.Restore;
+import dev.ashlar.backup.restore.RestoreRecord;
 import dev.ashlar.backup.restore.Restorer;
 import dev.ashlar.backup.restore.SeedStatus;
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.error.UnknownOutcomeException;
 import dev.ashlar.client.error.UnreachableException;
-import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
-import dev.ashlar.client.http.Paths;
-import dev.ashlar.client.http.Problem;
 import dev.ashlar.common.cluster.SeedState;
 
 /**
  * The command of the Job that restores a backup into a new cluster: {@code restore PATH}, where the path is a backup or
- * a directory of backups. It keeps its state in the key {@value Contents#RESTORE_MARK}, so it can fail at any point and
- * start again, and a Job object that is deleted and created again does no harm.
+ * a directory of backups. It decides by the cluster's {@link RestoreRecord}, so it can fail at any point and start
+ * again, and a Job object that is deleted and created again does no harm.
  *
  * <ul>
- *   <li>No such key: restore the newest backup with keys, of the directory and the bucket. The cluster that replaced a
- *       lost one may have been backed up too.
- *   <li>{@code begun}: resume with the same file, even if there are newer ones.
- *   <li>{@code done}: exit, whatever clients have written or deleted since.
+ *   <li>No restore so far: restore the newest backup with keys, of the directory and the bucket. The cluster that
+ *       replaced a lost one may have been backed up too.
+ *   <li>An unfinished restore: resume it, with the same file even if there are newer ones.
+ *   <li>A restore that has ended: exit, whatever clients have written or deleted since. Fail if the path names another
+ *       file, since the user then expects other data.
  * </ul>
  *
  * <p>{@code restore PATH --verify} chooses and reads the same backup, and needs no cluster. It runs before the claims of
@@ -105,20 +101,27 @@ final class RestoreJob {
         if (seeding == SeedState.LOST) {
             throw new RefusedException(SeedStatus.LOST);
         }
-        String state = seeding == SeedState.WAITING ? "" : readMark(stores);
-        if (state.startsWith("done")) {
-            System.out.println("restore: this cluster was restored already (" + state + "), nothing was changed");
+        RestoreRecord record = seeding == SeedState.WAITING ? RestoreRecord.NONE : RestoreRecord.of(stores);
+        if (record.isDone()) {
+            if (!Files.isDirectory(path)
+                    && !record.isDoneWith(path.getFileName().toString())) {
+                throw new RefusedException("this cluster was restored from another file (" + record.mark() + "), so "
+                        + path.getFileName() + " was not restored, and nothing was changed. To keep its data, remove"
+                        + " the Job. To replace its data, follow the runbook, which begins with a backup");
+            }
+            System.out.println(
+                    "restore: this cluster was restored already (" + record.mark() + "), nothing was changed");
             return;
         }
-        boolean resumes = state.startsWith(Contents.RESTORE_BEGUN);
-        ChosenBackup chosen = ChosenBackup.of(resumes ? begun(path, state) : path, settings);
+        ChosenBackup chosen = ChosenBackup.of(
+                record.begunWith().map(name -> begun(path, name)).orElse(path), settings);
         Restorer restore = Restorer.of(
                 stores,
                 chosen.file(),
                 chosen.contents(),
                 conversion,
                 new Request(
-                        resumes,
+                        record.isResumable(),
                         settings.separatesApis(),
                         Optional.empty(),
                         true,
@@ -129,9 +132,8 @@ final class RestoreJob {
         if (!result.isVerified()) {
             System.out.println("restore: " + Restore.UNVERIFIED);
         }
-        String done = "done " + chosen.file().getFileName() + ", " + (result.created() + result.present()) + " keys";
-        Restore.mark(stores, done);
-        System.out.println("restore: " + done);
+        System.out.println(
+                "restore: " + RestoreRecord.done(chosen.file().getFileName().toString(), chosen.contents(), result));
         if (!result.conflicts().isEmpty()) {
             throw new RefusedException(String.join("; ", result.conflicts())
                     + ". Nothing was overwritten, and everything else was restored.");
@@ -150,19 +152,12 @@ final class RestoreJob {
     }
 
     /** The file with which an earlier attempt began. */
-    private static Path begun(Path path, String state) {
-        Path file = Files.isDirectory(path) ? path.resolve(state.substring(Contents.RESTORE_BEGUN.length())) : path;
-        if (!state.equals(Contents.RESTORE_BEGUN + file.getFileName())) {
-            throw new RefusedException("an earlier restore of another file did not finish: " + state);
+    private static Path begun(Path path, String name) {
+        Path file = Files.isDirectory(path) ? path.resolve(name) : path;
+        if (!name.equals(file.getFileName().toString())) {
+            throw new RefusedException("an earlier restore has begun with another file, " + name
+                    + "; nothing was changed. Name that file, or begin again with a new cluster");
         }
         return file;
-    }
-
-    private static String readMark(ApiClient stores) throws InterruptedException {
-        Answer mark = KeyGate.read(stores, Paths.key(Contents.RESTORE_MARK));
-        if (!mark.ok() && mark.status() != 404) {
-            throw Problem.of(mark);
-        }
-        return mark.ok() ? new String(mark.body(), StandardCharsets.UTF_8).strip() : "";
     }
 }

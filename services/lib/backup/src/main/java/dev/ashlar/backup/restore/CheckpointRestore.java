@@ -5,42 +5,31 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 import dev.ashlar.backup.file.Checkpoint;
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.Conversion;
 import dev.ashlar.backup.file.Progress;
-import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
-import dev.ashlar.client.http.Call;
-import dev.ashlar.client.http.Failures;
 import dev.ashlar.client.http.JsonValue;
-import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
-import dev.ashlar.client.route.LeaderMap;
 import dev.ashlar.common.backup.CheckpointFile;
 import dev.ashlar.common.cluster.SeedState;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
- * The restore of a checkpoint (ADR 011). A cluster that waits for it is seeded: one store gets the file, the
- * coordinators add the other replicas, and this class opens the keys. For any other use, the file is converted for a
- * {@link Restore}.
+ * The restore of a checkpoint (ADR 011). A cluster that waits for it gets the file as its {@link Seeding seed}, and this
+ * class counts and opens the keys. For any other use, the file is converted for a {@link Restore}.
  */
 final class CheckpointRestore implements Restorer {
-    private static final long POLL_MS = 100;
-    /** A store measures its disk once a minute, so a long copy shows no progress for that long. */
-    private static final Duration COPY_PATIENCE = Duration.ofMinutes(2);
-
     private final ApiClient stores;
     private final Path file;
     private final Checkpoint backup;
@@ -49,8 +38,21 @@ final class CheckpointRestore implements Restorer {
     private final Restore.Settings settings;
     private final Consumer<String> notes;
     private final String restoreId;
+    private final Seeding seeding;
+    /** The keyspaces that were counted, bound to their numbers. */
+    private final Map<String, KeyspaceRows> counted = new HashMap<>();
+    /** The keyspaces that somebody has deleted since the seeding. */
+    private final Set<String> deleted = new TreeSet<>();
 
     private Optional<Restore> converted = Optional.empty();
+    private Optional<Path> logicalFile = Optional.empty();
+    /** The store for whose free space the seeding was planned. */
+    private URI seededStore;
+    /** Revision of the seed before its first change; empty unless this object has sent it to a store since 0.7.0. */
+    private OptionalLong seedRevision = OptionalLong.empty();
+
+    private Map<String, Target.Listed> listed = Map.of();
+    private boolean hasBegun;
 
     CheckpointRestore(
             ApiClient stores,
@@ -68,39 +70,62 @@ final class CheckpointRestore implements Restorer {
         this.settings = settings;
         this.notes = notes;
         this.restoreId = CheckpointFile.restoreId(backup.header());
+        this.seeding = new Seeding(stores, request, settings.timeout());
     }
 
     /** Converts the checkpoint if it cannot seed the cluster, since only its rows show what a restore would do then. */
     @Override
     public Plan.Steps plan() throws IOException, InterruptedException {
-        Plan.Steps plan =
-                Restore.awaitPlan(() -> SeedPlanner.plan(backup, request, survey()), request, settings, notes);
-        if (plan.steps().isEmpty() || !(plan.steps().getFirst() instanceof Step.Convert(String why))) {
-            return plan;
-        }
-        notes.accept("converting the checkpoint into a logical backup, since " + why);
-        Path logical = conversion.run(file);
-        converted = Optional.of(
-                new Restore(stores, logical, Contents.verify(logical, Progress.silent()), request, settings, notes));
-        return converted.get().plan();
+        Plan.Steps plan = Restore.awaitPlan(this::planOnce, request, settings, notes);
+        return !plan.steps().isEmpty() && plan.steps().getFirst() instanceof Step.Convert(String why)
+                ? convert(why)
+                : plan;
     }
 
-    private SeedPlanner.Cluster survey() throws InterruptedException {
+    private Plan planOnce() throws IOException, InterruptedException {
         SeedStatus status = SeedStatus.of(stores);
+        seededStore = status.store();
+        return status.state() == SeedState.FORMING
+                ? SeedStatus.awaitForming(stores)
+                : SeedPlanner.plan(backup, request, survey(status));
+    }
+
+    private SeedPlanner.Cluster survey(SeedStatus status) throws IOException, InterruptedException {
         boolean hasShards =
                 Set.of(SeedState.COPYING, SeedState.FORMED, SeedState.UNKNOWN).contains(status.state());
         if (!hasShards || !isSeededFromThisFile()) {
-            return new SeedPlanner.Cluster(status.state(), status.shards(), SeedPlanner.Seeded.NO, Set.of());
+            long missingBytes =
+                    Math.max(0, Files.size(file) - status.freeBytes().orElse(Long.MAX_VALUE));
+            return new SeedPlanner.Cluster(
+                    status.state(), status.shards(), SeedPlanner.Seeded.NO, Set.of(), missingBytes);
         }
+        hasBegun = true;
         SeedPlanner.Seeded seeded =
                 KeyGate.isClosed(stores) ? SeedPlanner.Seeded.UNFINISHED : SeedPlanner.Seeded.FINISHED;
-        return new SeedPlanner.Cluster(status.state(), status.shards(), seeded, Survey.closedKeyspaces(stores));
+        return new SeedPlanner.Cluster(status.state(), status.shards(), seeded, Survey.closedKeyspaces(stores), 0);
     }
 
     private boolean isSeededFromThisFile() throws InterruptedException {
-        return new KeyspaceRows(stores, Contents.DEFAULT, OptionalInt.empty())
-                .restoreId()
-                .equals(restoreId);
+        return rows(Contents.DEFAULT).restoreId().equals(restoreId);
+    }
+
+    private KeyspaceRows rows(String name) {
+        return new KeyspaceRows(
+                stores, name, listed.getOrDefault(name, Target.Listed.UNKNOWN).number());
+    }
+
+    private Plan.Steps convert(String why) throws IOException, InterruptedException {
+        notes.accept("converting the checkpoint into a logical backup, since " + why);
+        Contents logical = logical();
+        converted = Optional.of(new Restore(stores, logicalFile.orElseThrow(), logical, request, settings, notes));
+        return converted.get().plan();
+    }
+
+    private Contents logical() throws IOException, InterruptedException {
+        if (logicalFile.isEmpty()) {
+            logicalFile = Optional.of(conversion.run(file));
+        }
+        return Contents.verify(logicalFile.get(), Progress.silent());
     }
 
     @Override
@@ -110,78 +135,74 @@ final class CheckpointRestore implements Restorer {
         }
         for (Step step : plan.steps()) {
             switch (step) {
-                case Step.SendSeed _ -> send(progress);
+                case Step.SendSeed _ -> {
+                    if (!send(progress)) {
+                        return run(convert("the store had no room for all its shards"), progress);
+                    }
+                }
                 case Step.AwaitReplicas _ -> awaitReplicas(progress);
+                case Step.Count(String name) -> count(name, progress);
                 case Step.Open(String name) -> open(name);
-                case Step.OpenKeys _ -> KeyGate.open(stores);
+                case Step.OpenKeys _ -> openKeys();
                 default -> throw new IllegalStateException("a seeding cannot " + step.text());
             }
         }
         progress.done();
-        return new Restore.Result(backup.keys(), 0, backup.etcdKeys(), List.of(), true);
+        Map<String, Long> saved = backup.shards().getFirst().keyspaces();
+        Restore.Result result = new Restore.Result(
+                backup.keys(),
+                0,
+                backup.etcdKeys() - deleted.stream().mapToLong(saved::get).sum(),
+                deleted.stream().map(this::wasDeleted).toList(),
+                true);
+        RestoreRecord.end(stores, request, backup, true, result, notes);
+        return result;
     }
 
-    private void send(Progress progress) throws IOException, InterruptedException {
-        URI store = SeedStatus.of(stores).store();
-        String mark = request.isJob() ? "?mark=" + Paths.encoded(Contents.RESTORE_BEGUN + file.getFileName()) : "";
-        Call call = new Call(
-                "PUT", SeedStatus.PATH + mark, Map.of("Content-Type", "application/octet-stream"), Optional.empty());
-        notes.accept("seeding the cluster through " + store);
+    private String wasDeleted(String name) {
+        return "the keyspace " + name + " was deleted during the restore. Restore it again with "
+                + request.commands().restore(Request.Selection.whole(name, name), false);
+    }
+
+    @Override
+    public boolean hasBegun() {
+        return converted.map(Restore::hasBegun).orElse(hasBegun);
+    }
+
+    /** Returns false if the store has run out of space. The cluster then still waits. */
+    private boolean send(Progress progress) throws IOException, InterruptedException {
+        notes.accept("seeding the cluster through " + seededStore);
         progress.expect("sending", Files.size(file));
         Answer response;
         try (InputStream in = Files.newInputStream(file)) {
-            try {
-                response = stores.upload(store, call, progress.counting(in));
-            } catch (IOException failed) {
-                throw interrupted("the checkpoint's upload to " + store + " failed (" + Failures.reason(failed) + ")");
-            }
+            response = seeding.send(seededStore, progress.counting(in));
         }
         if (response.status() == 400) {
             throw new RefusedException(Problem.of(response).getMessage());
         }
-        if (response.status() == 409) {
-            throw interrupted("another restore has begun");
-        }
         if (!response.ok()) {
+            if (Problem.of(response).code().equals(ErrorCode.DISK_FULL.code())) {
+                return false;
+            }
             throw Problem.of(response);
         }
+        JsonValue staged = JsonValue.of(response);
+        seedRevision =
+                staged.has("revision") ? OptionalLong.of(staged.path("revision").asLong()) : OptionalLong.empty();
         progress.add(backup.allKeys(), 0);
+        return true;
     }
 
     private void awaitReplicas(Progress progress) throws InterruptedException {
-        long progressNanos = System.nanoTime();
-        long lastEvidence = -1;
-        while (true) {
-            SeedState state = SeedStatus.of(stores).state();
-            if (state == SeedState.LOST) {
-                throw new RefusedException(SeedStatus.LOST);
-            }
+        seeding.awaitMajority(progress, view -> {
             // An empty keyspace would accept the step that opens it, too.
-            if (state == SeedState.FORMED && !isSeededFromThisFile()) {
-                throw interrupted("the cluster has formed without this checkpoint");
+            if (!isSeededFromThisFile()) {
+                throw seeding.taken();
             }
-            JsonValue view = JsonValue.of(stores.ask(Call.get("/v1/cluster")));
-            if (state == SeedState.FORMED && isEveryShardSeeded(view)) {
-                return;
-            }
-            long voters = LeaderMap.parse(view).voters(view).values().stream()
-                    .mapToLong(List::size)
-                    .sum();
-            long evidence = voters;
-            for (JsonValue store : view.path("stores")) {
-                evidence += store.path("data_bytes").asLong() >> 20;
-            }
-            progressNanos = evidence > lastEvidence ? System.nanoTime() : progressNanos;
-            lastEvidence = Math.max(lastEvidence, evidence);
-            Duration patience = settings.timeout().plus(state == SeedState.COPYING ? COPY_PATIENCE : Duration.ZERO);
-            if (System.nanoTime() - progressNanos > patience.toNanos()) {
-                throw interrupted(
-                        "a shard lacks its data or its replicas, and nothing has progressed for " + patience.toSeconds()
-                                + " s. The keys stay closed; `ashlar status` and `ashlar events` show why");
-            }
-            progress.show("copying to the other stores, replicas: " + voters);
-            TimeUnit.MILLISECONDS.sleep(POLL_MS);
-        }
+            hasBegun = true;
+            return isEveryShardSeeded(view);
+        });
+        listed = Survey.list(stores);
     }
 
     /** Only a shard that began from its seed has a revision above the saved one. */
@@ -194,16 +215,77 @@ final class CheckpointRestore implements Restorer {
         return seeded == backup.shards().size();
     }
 
-    private void open(String name) throws IOException, InterruptedException {
+    /**
+     * Has the leader count a closed keyspace. The manifest also counts the keys of a lease that was being revoked, which
+     * the seeding deletes, and keys that have expired since. So only the converted file can prove that keys are missing.
+     */
+    private void count(String name, Progress progress) throws IOException, InterruptedException {
+        boolean isKeyTable = name.equals(Contents.DEFAULT) && backup.shards().size() == 1;
+        long saved = isKeyTable
+                ? backup.keys()
+                : backup.shards().getFirst().keyspaces().get(name);
+        KeyspaceRows rows = rows(name);
+        KeyspaceRows.Count found;
         try {
-            new KeyspaceWriter(new KeyspaceRows(stores, name, OptionalInt.empty()), restoreId).open();
-        } catch (KeyspaceRows.DeletedException deleted) {
-            notes.accept(deleted.getMessage());
+            found = rows.count(done -> progress.show("checking", done, saved))
+                    .orElseThrow(() -> new IOException("the leader cannot count the keyspace " + name));
+        } catch (KeyspaceRows.DeletedException gone) {
+            return;
+        }
+        if (!found.restoreId().equals(restoreId)) {
+            return;
+        }
+        if (found.keys() < saved && !(isKeyTable && mayHaveExpired(saved - found.keys()))) {
+            checkAgainstRows(name, found);
+        }
+        counted.put(name, rows);
+    }
+
+    private void checkAgainstRows(String name, KeyspaceRows.Count found) throws IOException, InterruptedException {
+        try {
+            long missing = logical().lastingKeys(name) - (found.keys() - found.expiring());
+            if (missing > 0) {
+                throw new RefusedException("the keyspace " + name + " lacks " + missing + " keys of the checkpoint, so"
+                        + " the keys stay closed. Start the cluster with empty disks, and repeat the restore.");
+            }
+        } catch (Conversion.ImpossibleException impossible) {
+            notes.accept(
+                    "the keyspace " + name + " has fewer keys than the checkpoint lists, as it does when keys expire."
+                            + " That is unverified: " + impossible.getMessage());
         }
     }
 
-    /** A failure after which another attempt may succeed. */
-    private static AshlarException interrupted(String why) {
-        return new AshlarException(ErrorCode.RESTORING.code(), ErrorCode.RESTORING.status(), why + ".");
+    /** While the keys are closed, each change of the shard's revision is the end of a ttl. */
+    private boolean mayHaveExpired(long keys) throws InterruptedException {
+        return seedRevision.isPresent()
+                && seeding.view()
+                                        .path("shards")
+                                        .iterator()
+                                        .next()
+                                        .path("revision")
+                                        .asLong()
+                                - seedRevision.getAsLong()
+                        >= keys;
+    }
+
+    private void open(String name) throws IOException, InterruptedException {
+        try {
+            if (counted.containsKey(name)) {
+                new KeyspaceWriter(counted.get(name), restoreId).open();
+            }
+        } catch (KeyspaceRows.DeletedException gone) {
+            counted.remove(name);
+        }
+    }
+
+    /** A keyspace that this attempt has not opened was opened by an earlier one, or was deleted. */
+    private void openKeys() throws InterruptedException {
+        for (String name : backup.keyspaces()) {
+            if (!counted.containsKey(name) && !rows(name).restoreId().equals(restoreId)) {
+                deleted.add(name);
+            }
+        }
+        seeding.missingReplicas().ifPresent(notes);
+        KeyGate.open(stores);
     }
 }

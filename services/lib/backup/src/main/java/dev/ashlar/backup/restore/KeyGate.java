@@ -17,7 +17,7 @@ import dev.ashlar.client.http.Problem;
  * Closes the keys of {@code /v1/kv} to clients while a restore writes them. They stay closed until {@link #open}, also when the
  * restore is interrupted. A cluster before data format 4 cannot close its keys.
  */
-public final class KeyGate {
+final class KeyGate {
     /**
      * Query of the reads, the lists and the create-only batches that pass while the keys are closed. A header would not
      * reach the stores through a proxy that drops those it does not know.
@@ -70,7 +70,7 @@ public final class KeyGate {
     }
 
     /** Reads a key, also while the keys are closed. */
-    public static Answer read(ApiClient stores, String path) throws InterruptedException {
+    static Answer read(ApiClient stores, String path) throws InterruptedException {
         Answer response = stores.send(Call.get(path + PASS));
         // Release 0.1.0 refuses the parameter, and never closes its keys.
         return response.status() == 400 ? stores.send(Call.get(path)) : response;

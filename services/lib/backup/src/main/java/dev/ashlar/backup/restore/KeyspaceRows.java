@@ -35,8 +35,11 @@ final class KeyspaceRows {
         }
     }
 
-    /** @param expiring those of the keys that have a ttl of {@code /v1/kv} */
-    record Count(long keys, long expiring) {}
+    /**
+     * @param expiring those of the keys that have a ttl of {@code /v1/kv}
+     * @param restoreId see {@link #restoreId}
+     */
+    record Count(long keys, long expiring, String restoreId) {}
 
     private final ApiClient stores;
     private final String name;
@@ -65,7 +68,13 @@ final class KeyspaceRows {
 
     /** Closes the keyspace to clients. */
     void begin(String restoreId, boolean endsLeases) throws InterruptedException {
-        succeeded(sendFirst(restoreId, endsLeases));
+        Answer response = sendFirst(restoreId, endsLeases);
+        if (response.status() == 409) {
+            throw new RefusedException("the keyspace " + name + " has got other data since this restore was planned,"
+                    + " from a client or from another restore. No key of this backup was written there: "
+                    + Problem.of(response).getMessage());
+        }
+        succeeded(response);
     }
 
     void write(String restoreId, List<byte[]> rows) throws InterruptedException {
@@ -74,7 +83,7 @@ final class KeyspaceRows {
 
     /** Counts the keys, page by page. Empty if the store or the leader is older than 0.5.0. */
     Optional<Count> count(LongConsumer counted) throws InterruptedException {
-        Count sum = new Count(0, 0);
+        Count sum = new Count(0, 0, "");
         List<byte[]> after = List.of();
         while (true) {
             Answer response = send(RestoreId.NONE + "&count=true", after, Optional.empty());
@@ -84,7 +93,8 @@ final class KeyspaceRows {
             JsonValue page = JsonValue.of(succeeded(response));
             sum = new Count(
                     sum.keys + page.path("keys").asLong(),
-                    sum.expiring + page.path("expiring_keys").asLong());
+                    sum.expiring + page.path("expiring_keys").asLong(),
+                    page.path("backup").asText());
             counted.accept(sum.keys);
             if (page.path("last_key").asText().isEmpty()) {
                 return Optional.of(sum);

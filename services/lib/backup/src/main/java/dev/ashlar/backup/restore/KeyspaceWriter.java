@@ -62,7 +62,6 @@ final class KeyspaceWriter {
             String what = "the keyspace " + keyspace.name() + " lacks " + missing
                     + " of the keys that were sent, so it stays closed. ";
             if (request.isJob()) {
-                // The command line would leave the Job's mark, with which later backups count as partly restored.
                 throw new IOException(what + "The Job's next attempt sends them again.");
             }
             throw new RefusedException(what + "Send them again with " + request.resumeCommand() + ".");

@@ -3,6 +3,7 @@ package dev.ashlar.backup.restore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 import dev.ashlar.backup.file.Contents;
@@ -10,6 +11,7 @@ import dev.ashlar.backup.restore.Request.Selection;
 import dev.ashlar.backup.restore.Target.Keyspace;
 import dev.ashlar.backup.restore.Target.State;
 import dev.ashlar.common.backup.BackupItem;
+import dev.ashlar.common.backup.EmptySeed;
 
 import static dev.ashlar.backup.file.Contents.DEFAULT;
 
@@ -20,6 +22,7 @@ final class Planner {
     private final Contents backup;
     private final Request request;
     private final Target target;
+    private final boolean isFirstAttempt;
     private final CommandLines commands;
     private final List<Step> steps = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
@@ -27,7 +30,8 @@ final class Planner {
     /** The keyspaces that the steps close. */
     private final List<String> closed = new ArrayList<>();
 
-    private Planner(Contents backup, Request request, Target target) {
+    private Planner(Contents backup, Request request, Target target, boolean isFirstAttempt) {
+        this.isFirstAttempt = isFirstAttempt;
         this.backup = backup;
         this.request = request;
         this.target = target;
@@ -39,16 +43,68 @@ final class Planner {
             return new Plan.Wait(
                     "the cluster has no shards yet; nothing was changed", Optional.of("the cluster is forming"));
         }
-        Planner planner = new Planner(backup, request, target);
-        return request.keyspace(backup, target.shards())
-                .map(planner::oneKeyspace)
-                .orElseGet(planner::cluster);
+        return new Planner(backup, request, target, false).plan();
+    }
+
+    /** The plan for a cluster that has just formed from this restore's {@link #emptySeed}. */
+    static Plan afterEmptySeed(Contents backup, Request request, Target target) {
+        return new Planner(backup, request.resuming(), target, true).plan();
+    }
+
+    /** The first state of a cluster that waits for this restore: as if it had been interrupted before its first key. */
+    static EmptySeed emptySeed(Contents backup, Request request, int shards) {
+        List<EmptySeed.Keyspace> keyspaces = new ArrayList<>();
+        for (Selection each : request.keyspace(backup, shards)
+                .map(List::of)
+                .orElseGet(() -> request.keyspaces(backup, true).stream()
+                        .map(name -> Selection.whole(name, name))
+                        .toList())) {
+            BackupItem limits = limitsOf(backup, each.source());
+            keyspaces.add(new EmptySeed.Keyspace(
+                    each.target(),
+                    request.id(backup),
+                    limits.keyspaceQuotaBytes(),
+                    Math.toIntExact(limits.keyspaceRequestsPerS())));
+        }
+        if (keyspaces.stream().noneMatch(each -> each.name().equals(DEFAULT))) {
+            keyspaces.add(new EmptySeed.Keyspace(DEFAULT, RestoreId.ofBystander(request.id(backup)), 0, 0));
+        }
+        return new EmptySeed(keyspaces);
+    }
+
+    /** The plan for one keyspace, followed by the steps that open the rest of what its {@link #emptySeed} has closed. */
+    static Plan openingTheRest(Plan plan, EmptySeed seed) {
+        if (!(plan instanceof Plan.Steps(List<Step> first, List<String> notes, List<String> conflicts))) {
+            return plan;
+        }
+        List<Step> steps = new ArrayList<>(first);
+        if (seed.keyspaces().size() > 1) {
+            steps.add(new Step.Close(
+                    DEFAULT, OptionalInt.empty(), seed.keyspaces().getLast().restoreId(), false));
+            steps.add(new Step.Open(DEFAULT));
+        }
+        steps.add(new Step.OpenKeys());
+        return new Plan.Steps(steps, notes, conflicts);
+    }
+
+    /** A backup has no item for a default without limits. */
+    private static BackupItem limitsOf(Contents backup, String name) {
+        return backup.keyspace(name)
+                .flatMap(Contents.Keyspace::limits)
+                .orElseGet(() -> BackupItem.keyspace(name, 0, 0));
+    }
+
+    private Plan plan() {
+        return request.keyspace(backup, target.shards()).map(this::oneKeyspace).orElseGet(this::cluster);
     }
 
     // ---- A restore that includes /v1/kv
 
     private Plan cluster() {
-        List<String> names = request.keyspaces(backup, target.hasOneKeyTable());
+        // An empty seed closes default with any number of shards. From then on, it must name the latest restore.
+        boolean closesDefault =
+                target.hasOneKeyTable() || is(DEFAULT, State.UNFINISHED) || (is(DEFAULT, State.EMPTY) && hasOrigin());
+        List<String> names = request.keyspaces(backup, closesDefault);
         boolean isInterrupted =
                 target.isClosed() || is(DEFAULT, State.UNFINISHED) || (request.isJob() && request.resumes());
         boolean isRunning = request.resumes()
@@ -56,6 +112,7 @@ final class Planner {
                 && (target.lastingKey().isPresent() || names.stream().anyMatch(this::hasData));
         return migration()
                 .or(() -> otherRestore(names, isInterrupted))
+                .or(() -> endOfOtherRestore(names))
                 .or(this::wrongShards)
                 .or(() -> request.resumes() ? Optional.empty() : notEmpty(names))
                 .or(() -> backup.keyspaces().isEmpty() ? Optional.empty() : notReady(names))
@@ -83,6 +140,15 @@ final class Planner {
                         && !keyspace(name).restoreId().equals(request.id(backup)))
                 .findFirst()
                 .map(this::unfinished);
+    }
+
+    /** The restore of another backup has opened {@code default}, and has yet to open {@code /v1/kv}. */
+    private Optional<Plan> endOfOtherRestore(List<String> names) {
+        return target.isClosed() && names.contains(DEFAULT) && request.only().isEmpty() && hasOtherOrigin()
+                ? refuse("the restore of another backup has not ended" + UNCHANGED
+                        + "Unless it is still running, finish it with that backup as FILE in "
+                        + new CommandLines(commands.connection(), "FILE").restore(Optional.empty(), true, false) + ".")
+                : Optional.empty();
     }
 
     private Optional<Plan> wrongShards() {
@@ -117,7 +183,11 @@ final class Planner {
     private Optional<Plan> notEmpty(List<String> names) {
         if (target.isClosed()) {
             return refuse("another restore is running, or was interrupted" + UNCHANGED
-                    + "Finish an interrupted one with " + request.resumeCommand() + ".");
+                    + "If it was a restore of this backup, finish it with " + request.resumeCommand() + ".");
+        }
+        if (target.lastingKey().isPresent() && isRestoredFromAnother()) {
+            return refuse("the cluster holds keys (" + target.lastingKey().get() + ", for example), and was restored"
+                    + " from another backup" + UNCHANGED + "Restore into an empty cluster.");
         }
         if (target.lastingKey().isPresent()) {
             return refuse("the cluster holds keys (" + target.lastingKey().get() + ", for example)" + UNCHANGED
@@ -131,11 +201,34 @@ final class Planner {
                 .map(name -> new Plan.Refusal(notAccepted(name)));
     }
 
+    /** A merge would then bring back what the other backup lacks. The cluster's own backups can repair a deletion. */
+    private boolean isRestoredFromAnother() {
+        return hasOtherOrigin() && !target.clusterId().equals(backup.header().clusterId());
+    }
+
+    /** Whether {@code default} is open, and remembers a restore that did not leave it {@link State#FINISHED}. */
+    private boolean hasOrigin() {
+        return (is(DEFAULT, State.IN_USE) || is(DEFAULT, State.EMPTY))
+                && !keyspace(DEFAULT).restoreId().equals(RestoreId.NONE);
+    }
+
+    private boolean hasOtherOrigin() {
+        return hasOrigin() && !RestoreId.isOf(backup, keyspace(DEFAULT).restoreId());
+    }
+
     private Plan clusterSteps(List<String> names, boolean isInterrupted, boolean isRunning) {
-        if (request.isJob() && request.resumes() && !target.isClosed() && is(DEFAULT, State.FINISHED)) {
-            // Only the Job's last mark is missing, and clients may have deleted keys since.
-            steps.add(new Step.LookUpKeys());
-            return steps();
+        if (request.isJob() && request.resumes() && !target.isClosed()) {
+            if (is(DEFAULT, State.FINISHED) || (hasOrigin() && !hasOtherOrigin())) {
+                // Only the Job's last mark is missing, and clients may have deleted keys since.
+                steps.add(new Step.LookUpKeys(false));
+                return steps();
+            }
+            boolean canClose = target.keyspaces().containsKey(DEFAULT);
+            if (names.isEmpty() && canClose && target.lastingKey().isPresent()) {
+                // No keyspace remembers this restore. It has ended, or a client has written before it closed the keys.
+                steps.add(new Step.LookUpKeys(true));
+                return steps();
+            }
         }
         for (String name : names) {
             if (!takesBackup(name, isRunning)) {
@@ -159,7 +252,7 @@ final class Planner {
             notes.add("the cluster is in use, so it keeps its revisions. Unless an earlier restore has raised them,"
                     + " its ETags and fencing tokens may repeat those of the saved cluster");
         }
-        if (!isInterrupted) {
+        if (!isInterrupted || isFirstAttempt) {
             checkDisks(closed.stream().mapToLong(backup::rowBytes).sum(), isRunning ? 0 : backup.keyBytes());
         }
         writeAll();
@@ -281,12 +374,7 @@ final class Planner {
 
     private Plan wholeKeyspace(String source, String name) {
         if (is(name, State.MISSING) || is(name, State.EMPTY) || (is(name, State.BEGUN) && request.resumes())) {
-            // A backup has no item for a default without limits.
-            setLimits(
-                    name,
-                    backup.keyspace(source)
-                            .flatMap(Contents.Keyspace::limits)
-                            .orElseGet(() -> BackupItem.keyspace(source, 0, 0)));
+            setLimits(name, limitsOf(backup, source));
             checkDisks(backup.rowBytes(source), 0);
             return write(source, name, request.id(backup));
         }

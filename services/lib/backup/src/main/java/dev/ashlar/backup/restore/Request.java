@@ -13,7 +13,7 @@ import dev.ashlar.common.backup.BackupItem;
  * @param resumes whether the target may have keys: of an interrupted restore, or because only some are missing
  * @param separatesApis whether keys that both APIs share may be restored into a cluster with several shards
  * @param only the keyspace to restore; empty for the whole backup
- * @param isJob whether the restore keeps its state in the cluster. It then resumes only what it has begun itself
+ * @param isJob whether the restore runs unattended. It then resumes only what the {@link RestoreRecord} calls begun
  */
 public record Request(
         boolean resumes, boolean separatesApis, Optional<Selection> only, boolean isJob, CommandLines commands) {
@@ -36,9 +36,23 @@ public record Request(
         }
     }
 
+    /** The command that begins this restore. */
+    public String command() {
+        return commands.restore(only, false, separatesApis);
+    }
+
     /** The command that continues this restore. */
     public String resumeCommand() {
         return commands.restore(only, true, separatesApis);
+    }
+
+    Request resuming() {
+        return new Request(true, separatesApis, only, isJob, commands);
+    }
+
+    /** The backup's name, without its folder. */
+    String fileName() {
+        return commands.file().substring(commands.file().lastIndexOf('/') + 1);
     }
 
     /** The only keyspace to write; empty if the restore includes {@code /v1/kv}, as default does with one shard. */
@@ -61,9 +75,9 @@ public record Request(
         return Stream.concat(Stream.of(Contents.DEFAULT), saved).distinct().toList();
     }
 
-    /** Whether an item is a key for {@code /v1/kv}. The Job's mark describes the cluster that contains it. */
+    /** Whether an item is a key for {@code /v1/kv}. The mark of a restore describes the cluster that contains it. */
     boolean takes(BackupItem item) {
-        return !item.isOfKeyspace() && !(isJob && item.key().equals(Contents.RESTORE_MARK));
+        return !item.isOfKeyspace() && !item.key().equals(Contents.RESTORE_MARK);
     }
 
     String id(Contents backup) {

@@ -1,7 +1,6 @@
 package dev.ashlar.backup.restore;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -13,16 +12,19 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.Progress;
+import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
-import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
+import dev.ashlar.common.backup.EmptySeed;
 import dev.ashlar.common.cluster.SeedState;
+import dev.ashlar.common.error.ErrorCode;
 
 /**
  * The restore of a verified logical backup, or of a part of it.
@@ -62,6 +64,7 @@ public final class Restore implements Restorer {
     private final Contents backup;
     private final Request request;
     private final Settings settings;
+    private final Seeding seeding;
     private final Tally tally;
     /** Numbers of the keyspaces whose limits were set. */
     private final Map<String, OptionalInt> numbers = new HashMap<>();
@@ -71,6 +74,8 @@ public final class Restore implements Restorer {
     private long closedAt;
 
     private boolean hasWrittenKv;
+    private boolean hasBegun;
+    private boolean isSeeded;
 
     /** @param notes receives what the user should know about a restore that succeeds */
     public Restore(
@@ -80,7 +85,10 @@ public final class Restore implements Restorer {
         this.backup = backup;
         this.request = request;
         this.settings = settings;
+        this.seeding = new Seeding(stores, request, settings.timeout());
         this.tally = new Tally(notes);
+        this.hasBegun = request.resumes()
+                || request.only().flatMap(Request.Selection::prefix).isPresent();
     }
 
     @Override
@@ -89,19 +97,65 @@ public final class Restore implements Restorer {
     }
 
     private Plan planOnce() throws IOException, InterruptedException {
+        // Only the administrator of the whole cluster may ask about its seed.
+        boolean resumesCluster = request.resumes() && request.only().isEmpty() && !backup.isSnapshotOfNamedKeyspace();
+        SeedState seeded = resumesCluster ? SeedStatus.of(stores).state() : SeedState.UNKNOWN;
+        if (seeded == SeedState.LOST) {
+            return new Plan.Refusal(SeedStatus.LOST);
+        }
         Survey survey = new Survey(stores, file, backup, request);
         Target target = survey.read();
-        Optional<SeedStatus> waiting = target.shards() > 0
-                ? Optional.empty()
-                : Optional.of(SeedStatus.of(stores)).filter(seed -> seed.state() == SeedState.WAITING);
-        if (waiting.isEmpty()) {
-            return Planner.plan(backup, request, target);
+        if (target.shards() == 0) {
+            return planWithoutShards(survey, target);
+        }
+        Plan plan = Planner.plan(backup, request, target);
+        if (request.resumes() && isOfOneKeyspace(target.shards())) {
+            EmptySeed seed = Planner.emptySeed(backup, request, target.shards());
+            return isClosedBy(seed) ? afterReplicas(Planner.openingTheRest(plan, seed)) : plan;
+        }
+        return target.isClosed() && seeded != SeedState.UNKNOWN ? afterReplicas(plan) : plan;
+    }
+
+    private boolean isOfOneKeyspace(int shards) {
+        return request.keyspace(backup, shards)
+                .filter(one -> one.prefix().isEmpty())
+                .isPresent();
+    }
+
+    /** Whether the keys are still closed by the seed of one keyspace's restore. A token for that keyspace cannot tell. */
+    private boolean isClosedBy(EmptySeed seed) throws InterruptedException {
+        try {
+            String restoreId = new KeyspaceRows(stores, Contents.DEFAULT, OptionalInt.empty()).restoreId();
+            return restoreId.equals(seed.keyspaces().getLast().restoreId()) && KeyGate.isClosed(stores);
+        } catch (AshlarException refused) {
+            if (refused.status() != ErrorCode.FORBIDDEN.status()) {
+                throw refused;
+            }
+            return false;
+        }
+    }
+
+    private static Plan afterReplicas(Plan plan) {
+        return plan instanceof Plan.Steps(List<Step> steps, List<String> notes, List<String> conflicts)
+                ? new Plan.Steps(
+                        Stream.concat(Stream.of(new Step.AwaitReplicas()), steps.stream())
+                                .toList(),
+                        notes,
+                        conflicts)
+                : plan;
+    }
+
+    private Plan planWithoutShards(Survey survey, Target target) throws IOException, InterruptedException {
+        SeedStatus seed = SeedStatus.of(stores);
+        if (seed.state() != SeedState.WAITING) {
+            return seed.state() == SeedState.FORMING
+                    ? SeedStatus.awaitForming(stores)
+                    : Planner.plan(backup, request, target);
         }
         // A formed cluster can no longer be seeded, so a restore that would be refused must not form it.
-        return Planner.plan(backup, request, survey.ofEmptyCluster(waiting.get().shards()))
-                        instanceof Plan.Refusal refusal
+        return Planner.plan(backup, request, survey.ofEmptyCluster(seed.shards())) instanceof Plan.Refusal refusal
                 ? refusal
-                : new Plan.Steps(List.of(new Step.FormEmpty()), List.of(), List.of());
+                : new Plan.Steps(List.of(new Step.FormClosed()), List.of(), List.of());
     }
 
     @FunctionalInterface
@@ -116,7 +170,8 @@ public final class Restore implements Restorer {
     static Plan.Steps awaitPlan(Planning planning, Request request, Settings settings, Consumer<String> notes)
             throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + settings.timeout().toNanos();
-        for (boolean isFirst = true; ; isFirst = false) {
+        String noted = "";
+        while (true) {
             switch (planning.plan()) {
                 case Plan.Steps steps -> {
                     steps.notes().forEach(notes);
@@ -131,8 +186,10 @@ public final class Restore implements Restorer {
                     if (isLate) {
                         throw new IOException(wait.why());
                     }
-                    if (isFirst) {
-                        notes.accept("waiting, since " + wait.briefCause().orElse(wait.why()));
+                    String cause = wait.briefCause().orElse(wait.why());
+                    if (!cause.equals(noted)) {
+                        notes.accept("waiting, since " + cause);
+                        noted = cause;
                     }
                     TimeUnit.SECONDS.sleep(1);
                 }
@@ -140,10 +197,40 @@ public final class Restore implements Restorer {
         }
     }
 
+    /** Forms a waiting cluster from an empty seed, and returns the plan that fills it. */
+    private Plan.Steps formClosed(Progress progress) throws IOException, InterruptedException {
+        SeedStatus status = SeedStatus.of(stores);
+        EmptySeed seed = Planner.emptySeed(backup, request, status.shards());
+        Answer response = seeding.send(status.store(), seed);
+        if (response.status() == 400 && status.freeBytes().isEmpty()) {
+            tally.notes.accept(
+                    "stores before 0.7.0 cannot form closed, so clients may see an empty cluster for a moment");
+            return awaitPlan(this::formOpen, request, settings, tally.notes);
+        }
+        if (!response.ok()) {
+            throw Problem.of(response);
+        }
+        KeyspaceRows first =
+                new KeyspaceRows(stores, seed.keyspaces().getFirst().name(), OptionalInt.empty());
+        awaitReplicas(progress, _ -> {
+            if (!first.restoreId().equals(seed.restoreId())) {
+                throw seeding.taken();
+            }
+            hasBegun = true;
+            return true;
+        });
+        Survey survey = new Survey(stores, file, backup, request.resuming());
+        Planning filling = () -> {
+            Plan plan = Planner.afterEmptySeed(backup, request, survey.read());
+            return isOfOneKeyspace(status.shards()) ? Planner.openingTheRest(plan, seed) : plan;
+        };
+        return awaitPlan(filling, request, settings, tally.notes);
+    }
+
     /** Repeats the request while the cluster waits, since the store that got it may be lost. */
-    private Plan formEmpty() throws IOException, InterruptedException {
+    private Plan formOpen() throws IOException, InterruptedException {
         Plan plan = planOnce();
-        if (!(plan instanceof Plan.Steps steps && steps.steps().contains(new Step.FormEmpty()))) {
+        if (!(plan instanceof Plan.Steps steps && steps.steps().contains(new Step.FormClosed()))) {
             return plan;
         }
         // The next plan shows whether the request had an effect.
@@ -151,10 +238,16 @@ public final class Restore implements Restorer {
         return new Plan.Wait("the cluster has no shards yet", Optional.of("the cluster is forming"));
     }
 
+    private void awaitReplicas(Progress progress, Seeding.Condition more) throws InterruptedException {
+        seeding.awaitMajority(progress, more);
+        seeding.awaitSpread(progress);
+        isSeeded = true;
+    }
+
     @Override
     public Result run(Plan.Steps plan, Progress progress) throws IOException, InterruptedException {
-        if (plan.steps().contains(new Step.FormEmpty())) {
-            return run(awaitPlan(this::formEmpty, request, settings, tally.notes), progress);
+        if (plan.steps().contains(new Step.FormClosed())) {
+            return run(formClosed(progress), progress);
         }
         tally.conflicts.addAll(plan.conflicts());
         try {
@@ -166,7 +259,15 @@ public final class Restore implements Restorer {
                     deleted.getMessage() + ". Restore it again with " + request.resumeCommand() + ".");
         }
         progress.done();
+        if (request.isJob() || plan.steps().contains(new Step.OpenKeys())) {
+            RestoreRecord.end(stores, request, backup, hasWrittenKv, tally.result(), tally.notes);
+        }
         return tally.result();
+    }
+
+    @Override
+    public boolean hasBegun() {
+        return hasBegun;
     }
 
     private void run(Step step, Progress progress) throws IOException, InterruptedException {
@@ -174,29 +275,28 @@ public final class Restore implements Restorer {
             case Step.SetLimits limits -> setLimits(limits);
             case Step.Close close -> close(close);
             case Step.RaiseRevisions(boolean isRepeated) -> raiseRevisions(isRepeated);
-            case Step.MarkBegun _ -> mark(stores, Contents.RESTORE_BEGUN + file.getFileName());
+            case Step.MarkBegun _ -> RestoreRecord.begin(stores, request);
+            case Step.AwaitReplicas _ -> awaitReplicas(progress, _ -> true);
             case Step.CloseKeys _ -> closeKeys();
             case Step.WriteAll write -> writeAll(write, progress);
-            case Step.LookUpKeys _ -> lookUpKeys(progress);
+            case Step.LookUpKeys(boolean reportsMissing) -> lookUpKeys(reportsMissing, progress);
             case Step.WriteKeyspace write -> writeKeyspace(write, progress);
             case Step.WritePrefix write ->
                 new PrefixWriter(stores, write, tally, progress)
                         .write(new SavedKeyspace(file, backup, write.only().source()), settings.timeout());
             case Step.Count(String keyspace) -> count(keyspace, progress);
             case Step.Open(String keyspace) -> closed.get(keyspace).open();
-            case Step.OpenKeys _ -> KeyGate.open(stores);
-            case Step.FormEmpty _, Step.Convert _, Step.SendSeed _, Step.AwaitReplicas _ ->
+            case Step.OpenKeys _ -> openKeys();
+            case Step.FormClosed _, Step.Convert _, Step.SendSeed _ ->
                 throw new IllegalStateException("a logical restore cannot " + step.text());
         }
     }
 
-    /** Writes the state of the Job. */
-    public static void mark(ApiClient stores, String state) throws InterruptedException {
-        stores.ask(new Call(
-                "PUT",
-                Paths.key(Contents.RESTORE_MARK),
-                Map.of("Content-Type", "text/plain"),
-                Optional.of(state.getBytes(StandardCharsets.UTF_8))));
+    private void openKeys() throws InterruptedException {
+        if (isSeeded) {
+            seeding.missingReplicas().ifPresent(tally.notes);
+        }
+        KeyGate.open(stores);
     }
 
     private void setLimits(Step.SetLimits step) throws InterruptedException {
@@ -210,6 +310,7 @@ public final class Restore implements Restorer {
         KeyspaceRows rows =
                 new KeyspaceRows(stores, step.keyspace(), numbers.getOrDefault(step.keyspace(), step.number()));
         rows.begin(step.restoreId(), step.endsLeases());
+        hasBegun = true;
         closed.put(step.keyspace(), new KeyspaceWriter(rows, step.restoreId()));
     }
 
@@ -237,6 +338,7 @@ public final class Restore implements Restorer {
 
     private void closeKeys() throws InterruptedException {
         OptionalLong revision = KeyGate.close(stores);
+        hasBegun = true;
         closedAt = revision.orElse(0);
         if (revision.isEmpty()) {
             tally.notes.accept(
@@ -264,16 +366,21 @@ public final class Restore implements Restorer {
                         .ok();
     }
 
-    private void lookUpKeys(Progress progress) throws IOException, InterruptedException {
+    private void lookUpKeys(boolean reportsMissing, Progress progress) throws IOException, InterruptedException {
         progress.expect("checking", backup.keyBytes());
         try (KeyWriter keys = KeyWriter.ofCluster(stores, settings.timeout(), progress)) {
             backup.read(file, (item, _) -> {
-                if (request.takes(item)) {
+                if (request.takes(item) && !(reportsMissing && item.ttlMs() > 0)) {
                     keys.lookUp(item);
                 }
             });
             keys.finish();
             tally.present = keys.present();
+            if (reportsMissing && keys.absent() > 0) {
+                throw new RefusedException("the cluster serves, and lacks " + keys.absent() + " keys of this backup;"
+                        + " nothing was changed. Unless clients have deleted them since the restore, write them with "
+                        + request.resumeCommand() + ".");
+            }
         }
     }
 

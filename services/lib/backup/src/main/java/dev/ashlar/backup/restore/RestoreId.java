@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
 import dev.ashlar.backup.file.Contents;
+import dev.ashlar.common.backup.CheckpointFile;
 
 /**
  * The id that a keyspace remembers of its restore. The stores resume only a restore with the same id, so the restore of
@@ -17,6 +18,18 @@ final class RestoreId {
 
     static String of(Contents backup) {
         return backup.header().clusterId() + "." + backup.header().createdMs();
+    }
+
+    /** The ID with which an empty seed closes {@code default} for a restore that gives it nothing. */
+    static String ofBystander(String restoreId) {
+        return restoreId + ".rest";
+    }
+
+    /** Whether {@code default} has this ID from the backup, or from the checkpoint that it was converted from. */
+    static boolean isOf(Contents backup, String restoreId) {
+        return restoreId.equals(of(backup))
+                || restoreId.equals(of(backup, Contents.DEFAULT))
+                || restoreId.equals(CheckpointFile.restoreId(backup.header()));
     }
 
     static String of(Contents backup, String keyspace) {

@@ -37,4 +37,10 @@ public sealed interface Restorer permits Restore, CheckpointRestore {
     Plan.Steps plan() throws IOException, InterruptedException;
 
     Restore.Result run(Plan.Steps plan, Progress progress) throws IOException, InterruptedException;
+
+    /**
+     * Whether the cluster is known to have begun this restore. Until then {@code --resume} is no safe advice, since it
+     * would merge the backup with that of another restore.
+     */
+    boolean hasBegun();
 }

@@ -24,8 +24,11 @@ final class SeedPlanner {
         FINISHED
     }
 
-    /** @param closedKeyspaces those that a restore has not opened yet */
-    record Cluster(SeedState state, int shards, Seeded seeded, Set<String> closedKeyspaces) {}
+    /**
+     * @param closedKeyspaces those that a restore has not opened yet
+     * @param missingBytes how much more room the store that would be seeded needs for the file
+     */
+    record Cluster(SeedState state, int shards, Seeded seeded, Set<String> closedKeyspaces, long missingBytes) {}
 
     private SeedPlanner() {}
 
@@ -49,6 +52,10 @@ final class SeedPlanner {
         if (cluster.shards() != backup.header().shards()) {
             return Optional.of(
                     convert("it has " + backup.header().shards() + " shards, and the cluster has " + cluster.shards()));
+        }
+        if (cluster.missingBytes() > 0) {
+            return Optional.of(convert("a seeding puts all shards on one store, which lacks " + cluster.missingBytes()
+                    + " bytes for that"));
         }
         return backup.canSeed() ? Optional.empty() : Optional.of(convert("it has an older data format"));
     }
@@ -74,6 +81,7 @@ final class SeedPlanner {
     /** A store makes no backup while {@code default} is being restored, so {@code default} opens last. */
     private static Plan steps(List<Step> first, Collection<String> keyspaces) {
         List<Step> steps = new ArrayList<>(first);
+        keyspaces.forEach(name -> steps.add(new Step.Count(name)));
         keyspaces.stream()
                 .sorted(Comparator.comparing(Contents.DEFAULT::equals))
                 .forEach(name -> steps.add(new Step.Open(name)));

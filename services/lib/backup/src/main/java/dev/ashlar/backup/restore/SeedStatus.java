@@ -1,6 +1,10 @@
 package dev.ashlar.backup.restore;
 
 import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
@@ -13,18 +17,20 @@ import dev.ashlar.common.cluster.SeedState;
  * The response of {@code GET /v1/seed}.
  *
  * @param state {@link SeedState#UNKNOWN} from a store before 0.6.0
+ * @param replicas the number of voters that each shard should have; 0 from a cluster before 0.7.0
+ * @param freeBytes room for a seed on the store; empty unless it waits for one, and from a store before 0.7.0
  * @param store the store that has responded
  */
-public record SeedStatus(SeedState state, int shards, URI store) {
-    public static final String LOST =
-            "a disk was lost before the restored data had all its replicas. Start the cluster with empty disks, and repeat the restore.";
+public record SeedStatus(SeedState state, int shards, int replicas, OptionalLong freeBytes, URI store) {
+    public static final String LOST = "a disk was lost before the restored data had a second replica, and no key was"
+            + " served. Start the cluster with empty disks, and repeat the restore.";
 
     static final String PATH = "/v1/seed";
 
     public static SeedStatus of(ApiClient stores) throws InterruptedException {
         Answer response = stores.send(Call.get(PATH));
         if (response.status() == 404) {
-            return new SeedStatus(SeedState.UNKNOWN, 0, response.from());
+            return new SeedStatus(SeedState.UNKNOWN, 0, 0, OptionalLong.empty(), response.from());
         }
         if (!response.ok()) {
             throw Problem.of(response);
@@ -33,6 +39,23 @@ public record SeedStatus(SeedState state, int shards, URI store) {
         return new SeedStatus(
                 SeedState.of(status.path("state").asText()),
                 status.path("shards").asInt(),
+                status.path("replicas").asInt(),
+                status.has("free_bytes")
+                        ? OptionalLong.of(status.path("free_bytes").asLong())
+                        : OptionalLong.empty(),
                 response.from());
+    }
+
+    /** Says that a cluster has no shards, with the reasons that its view gives. */
+    public static String forming(JsonValue view) {
+        List<String> problems = new ArrayList<>();
+        view.path("problems").forEach(problem -> problems.add(problem.asText()));
+        return "the cluster is forming" + (problems.isEmpty() ? "" : " (" + String.join("; ", problems) + ")");
+    }
+
+    /** The plan for a cluster that is {@link SeedState#FORMING}. */
+    static Plan awaitForming(ApiClient stores) throws InterruptedException {
+        String cause = forming(JsonValue.of(stores.ask(Call.get("/v1/cluster"))));
+        return new Plan.Wait(cause + "; nothing was changed", Optional.of(cause));
     }
 }

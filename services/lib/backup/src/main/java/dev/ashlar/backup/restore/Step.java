@@ -35,7 +35,8 @@ public sealed interface Step {
      */
     record WriteAll(Leased leased, boolean fillsKeyTable, boolean leavesDefaultEmpty) implements Step {}
 
-    record LookUpKeys() implements Step {}
+    /** @param reportsMissing whether nothing else shows that the restore has written the keys */
+    record LookUpKeys(boolean reportsMissing) implements Step {}
 
     record WriteKeyspace(String source, String keyspace) implements Step {}
 
@@ -49,7 +50,7 @@ public sealed interface Step {
     record OpenKeys() implements Step {}
 
     /** For a logical backup and a cluster that waits for a restore. The plan is made again afterwards. */
-    record FormEmpty() implements Step {}
+    record FormClosed() implements Step {}
 
     record Convert(String why) implements Step {}
 
@@ -80,10 +81,10 @@ public sealed interface Step {
             case Count count -> "check the number of keys in the keyspace " + count.keyspace;
             case Open open -> "start the leases of the keyspace " + open.keyspace + ", and open it";
             case OpenKeys _ -> "open /v1/kv";
-            case FormEmpty _ -> "let the cluster form empty, and then write the backup into it";
+            case FormClosed _ -> "let the cluster form with its keys closed, and then write the backup into it";
             case Convert convert -> "convert the checkpoint, since " + convert.why;
             case SendSeed _ -> "seed one store from the checkpoint, and raise the revisions above those of the backup";
-            case AwaitReplicas _ -> "wait until every shard has all its voters";
+            case AwaitReplicas _ -> "wait until a majority of each shard's replicas are voters";
         };
     }
 }

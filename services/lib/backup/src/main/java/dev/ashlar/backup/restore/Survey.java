@@ -72,8 +72,10 @@ final class Survey {
         Optional<Selection> only = request.keyspace(backup, shards);
         List<String> names =
                 only.map(one -> List.of(one.target())).orElseGet(() -> request.keyspaces(backup, hasOneKeyTable));
+        // Even if the restore does not write default, that keyspace remembers the restore that formed the cluster.
+        List<String> asked = names.isEmpty() && hasFormat4 ? List.of(Contents.DEFAULT) : names;
         Map<String, Target.Keyspace> keyspaces =
-                names.isEmpty() && !request.resumes() ? Map.of() : keyspaces(names, hasFormat4);
+                asked.isEmpty() && !request.resumes() ? Map.of() : keyspaces(asked, hasFormat4);
         if (only.isPresent()) {
             Optional<Demand> demand =
                     demand(only.get(), keyspaces.get(only.get().target()));
@@ -151,7 +153,7 @@ final class Survey {
     }
 
     /** The keyspaces by their names; none while the cluster is not finalized. */
-    private static Map<String, Listed> list(ApiClient stores) throws InterruptedException {
+    static Map<String, Listed> list(ApiClient stores) throws InterruptedException {
         Answer response = stores.send(Call.get("/v1/keyspaces"));
         if (response.status() == 404 || response.status() == 409) {
             return Map.of();
@@ -190,8 +192,12 @@ final class Survey {
     private Target.Keyspace keyspace(String name, Listed listed, boolean hasFormat4) throws InterruptedException {
         KeyspaceRows rows = new KeyspaceRows(stores, name, listed.number());
         Answer fresh = rows.check(RestoreId.NONE, false);
+        boolean asksOrigin =
+                hasFormat4 && name.equals(Contents.DEFAULT) && request.only().isEmpty();
         if (fresh.status() != 409) {
-            return new Target.Keyspace(fresh.ok() ? State.EMPTY : State.MISSING, RestoreId.NONE, false, "", listed);
+            return fresh.ok()
+                    ? new Target.Keyspace(State.EMPTY, origin(rows, asksOrigin), false, "", listed)
+                    : new Target.Keyspace(State.MISSING, RestoreId.NONE, false, "", listed);
         }
         String why = Problem.of(fresh).getMessage();
         if (!why.contains(IN_USE)) {
@@ -207,7 +213,16 @@ final class Survey {
                                 .ok());
         State state = isSame ? ifSame : State.IN_USE;
         return new Target.Keyspace(
-                state, RestoreId.NONE, rows.check(RestoreId.NONE, true).ok(), why, listed);
+                state,
+                origin(rows, asksOrigin && !isSame),
+                rows.check(RestoreId.NONE, true).ok(),
+                why,
+                listed);
+    }
+
+    private static String origin(KeyspaceRows rows, boolean isWanted) throws InterruptedException {
+        String origin = isWanted ? rows.restoreId() : "";
+        return origin.isEmpty() ? RestoreId.NONE : origin;
     }
 
     private String restoreId(KeyspaceRows rows) throws InterruptedException {
@@ -262,7 +277,8 @@ final class Survey {
         while (true) {
             JsonValue page = JsonValue.of(stores.ask(Call.get("/v1/kv" + query)));
             for (JsonValue item : page.path("items")) {
-                if (!item.has("expires_in_ms") && !item.has("lease_expires_in_ms")) {
+                boolean isOwn = request.isJob() && item.path("key").asText().equals(Contents.RESTORE_MARK);
+                if (!item.has("expires_in_ms") && !item.has("lease_expires_in_ms") && !isOwn) {
                     return Optional.of(item.path("key").asText());
                 }
             }

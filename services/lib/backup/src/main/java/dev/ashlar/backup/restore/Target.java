@@ -43,7 +43,8 @@ record Target(
     }
 
     /**
-     * @param restoreId of an unfinished restore; {@link RestoreId#NONE} if that has another backup
+     * @param restoreId of an unfinished restore; {@link RestoreId#NONE} if that has another backup. For a
+     *     {@code default} that is empty or in use, the ID of its last restore, if any
      * @param hasOnlyLeases whether the keyspace would be empty after the end of its leases
      * @param why the stores' reason to refuse a new restore
      */

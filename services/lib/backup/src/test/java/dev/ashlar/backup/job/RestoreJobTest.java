@@ -199,6 +199,40 @@ class RestoreJobTest {
         assertThat(keys).isEqualTo(Map.of(Contents.RESTORE_MARK, "done leased.backup, 1 keys", "leader", "2"));
     }
 
+    /** Regression: the Job closed the keys of a cluster that served, and brought the deleted key back. */
+    @Test
+    void aStaleMarkWithoutAKeyspaceRevivesNothing() {
+        store.format = 4;
+        store.shards = 3;
+        keys.putAll(Map.of(Contents.RESTORE_MARK, "begun ashlar-2.backup", STRANGE, "2"));
+
+        assertThat(run(directory)).isEqualTo(3);
+        assertThat(store.writes).isEmpty();
+
+        keys.put("a", "changed");
+        assertThat(run(directory)).isZero();
+        assertThat(store.writes).containsExactly("put");
+    }
+
+    /** Regression: a second restore found the mark of the first, restored nothing, and ended with exit code 0. */
+    @Test
+    void theMarkOfAnotherFileIsNoSuccess() {
+        assertThat(run(directory.resolve("ashlar-1.backup"))).isZero();
+
+        assertThat(run(directory.resolve("ashlar-2.backup"))).isEqualTo(3);
+
+        assertThat(keys).containsOnlyKeys("old", Contents.RESTORE_MARK);
+        assertThat(run(directory.resolve("ashlar-1.backup"))).isZero();
+    }
+
+    @Test
+    void closedKeysAreNotRestoredWhateverTheMarkSays() {
+        store.isClosed = true;
+        keys.put(Contents.RESTORE_MARK, "done ashlar-2.backup, 3 keys");
+
+        assertThat(run(directory)).isEqualTo(3);
+    }
+
     @Test
     void interruptedRestoreNeedsItsOwnFile() throws IOException {
         keys.put(Contents.RESTORE_MARK, "begun ashlar-0.backup");

@@ -234,7 +234,7 @@ class PlannerTest {
             case Step.Count count -> "#" + count.keyspace();
             case Step.Open open -> open.keyspace() + "]";
             case Step.OpenKeys _ -> "kv]";
-            case Step.FormEmpty _, Step.Convert _, Step.SendSeed _, Step.AwaitReplicas _ -> step.text();
+            case Step.FormClosed _, Step.Convert _, Step.SendSeed _, Step.AwaitReplicas _ -> step.text();
         };
     }
 }

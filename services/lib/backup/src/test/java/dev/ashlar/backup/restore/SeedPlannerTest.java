@@ -29,6 +29,8 @@ class SeedPlannerTest {
                 .containsExactly(
                         new Step.SendSeed(),
                         new Step.AwaitReplicas(),
+                        new Step.Count("default"),
+                        new Step.Count("team"),
                         new Step.Open("team"),
                         new Step.Open("default"),
                         new Step.OpenKeys());
@@ -42,7 +44,11 @@ class SeedPlannerTest {
                         SeedPlanner.plan(
                                 backup(4),
                                 FRESH,
-                                new SeedPlanner.Cluster(SeedState.WAITING, 2, SeedPlanner.Seeded.NO, Set.of())),
+                                new SeedPlanner.Cluster(SeedState.WAITING, 2, SeedPlanner.Seeded.NO, Set.of(), 0)),
+                        SeedPlanner.plan(
+                                backup(4),
+                                JOB,
+                                new SeedPlanner.Cluster(SeedState.WAITING, 1, SeedPlanner.Seeded.NO, Set.of(), 1)),
                         SeedPlanner.plan(backup(4), FRESH, cluster(SeedState.FORMED, SeedPlanner.Seeded.NO)),
                         SeedPlanner.plan(backup(4), RESUME, cluster(SeedState.FORMED, SeedPlanner.Seeded.FINISHED)),
                         SeedPlanner.plan(backup(4), JOB, cluster(SeedState.UNKNOWN, SeedPlanner.Seeded.NO))))
@@ -53,10 +59,14 @@ class SeedPlannerTest {
     @Test
     void anInterruptedSeedingOpensOnlyWhatIsStillClosed() {
         SeedPlanner.Cluster interrupted = new SeedPlanner.Cluster(
-                SeedState.COPYING, 1, SeedPlanner.Seeded.UNFINISHED, Set.of("default", "of-another-backup"));
+                SeedState.COPYING, 1, SeedPlanner.Seeded.UNFINISHED, Set.of("default", "of-another-backup"), 0);
 
         assertThat(steps(RESUME, interrupted))
-                .containsExactly(new Step.AwaitReplicas(), new Step.Open("default"), new Step.OpenKeys())
+                .containsExactly(
+                        new Step.AwaitReplicas(),
+                        new Step.Count("default"),
+                        new Step.Open("default"),
+                        new Step.OpenKeys())
                 .isEqualTo(steps(JOB, interrupted));
         assertThat(List.of(FRESH, ONE_KEYSPACE)).allSatisfy(request -> assertThat(
                         ((Plan.Refusal) SeedPlanner.plan(backup(4), request, interrupted)).why())
@@ -84,7 +94,7 @@ class SeedPlannerTest {
     }
 
     private static SeedPlanner.Cluster cluster(SeedState state, SeedPlanner.Seeded seeded) {
-        return new SeedPlanner.Cluster(state, 1, seeded, Set.of());
+        return new SeedPlanner.Cluster(state, 1, seeded, Set.of(), 0);
     }
 
     private static Checkpoint backup(int format) {

@@ -18,7 +18,8 @@ import dev.ashlar.common.disk.DataDirectory;
  * @param keys number of the keys of {@code /v1/kv}
  * @param keyspaces number of keys by the name of each keyspace, in shard 0 alone. It is 0 for a {@code default} that
  *     only {@code /v1/kv} has written
- * @param restoreMark the start of the value of {@link #RESTORE_MARK}; empty if the shard lacks that key
+ * @param restoreMark the start of the value of {@link #RESTORE_MARK}; empty if the shard lacks that key. In
+ *     data format 4, {@link #RESTORE_DONE} replaces a stale {@link #RESTORE_BEGUN}
  */
 public record ShardManifest(
         int shard,
@@ -28,8 +29,14 @@ public record ShardManifest(
         long keys,
         SortedMap<String, Long> keyspaces,
         String restoreMark) {
-    /** Key in which the restore Job keeps its state. */
+    /** Key that records from which file a cluster was restored. */
     public static final String RESTORE_MARK = "ashlar/restored";
+
+    /** Prefix of that key's value until the restore has ended; the name of the file follows. */
+    public static final String RESTORE_BEGUN = "begun ";
+
+    /** Prefix of that key's value afterwards. */
+    public static final String RESTORE_DONE = "done ";
 
     public void writeTo(OutputStream out) throws IOException {
         Frame.of(Frame.SHARD_END, fields -> {

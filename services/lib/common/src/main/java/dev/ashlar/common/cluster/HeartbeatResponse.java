@@ -8,7 +8,8 @@ import java.util.List;
  * number its views. {@code fenced} means that a newer incarnation exists: stop serving. {@code format} is the data
  * format to which the cluster is finalized, 0 from a version that does not report it. {@code coordinators},
  * {@code problems} and {@code warnings}, which are those of {@link ClusterView}, are null from such a version.
- * So is {@code seed}, the word of the cluster's {@link SeedState}.
+ * So is {@code seed}, the word of the cluster's {@link SeedState}. {@code replicasWanted} is the number of voters
+ * that each shard should have, 0 from a version before 0.7.0.
  */
 public record HeartbeatResponse(
         boolean fenced,
@@ -21,7 +22,8 @@ public record HeartbeatResponse(
         List<CoordinatorInfo> coordinators,
         List<String> problems,
         List<String> warnings,
-        String seed) {
+        String seed,
+        int replicasWanted) {
     /** Response without the coordinators, the problems and the warnings. */
     public HeartbeatResponse(
             boolean fenced,
@@ -31,7 +33,7 @@ public record HeartbeatResponse(
             List<Order> orders,
             int format,
             long view) {
-        this(fenced, mapEpoch, shards, stores, orders, format, view, List.of(), null, null, null);
+        this(fenced, mapEpoch, shards, stores, orders, format, view, List.of(), null, null, null, 0);
     }
 
     /** Response without a data format and a view number. */
@@ -41,7 +43,7 @@ public record HeartbeatResponse(
     }
 
     /** This response with the coordinators, the problems and the warnings of a view, and the state of seeding. */
-    public HeartbeatResponse with(ClusterView cluster, SeedState seeding) {
+    public HeartbeatResponse with(ClusterView cluster, SeedState seeding, int wanted) {
         return new HeartbeatResponse(
                 fenced,
                 mapEpoch,
@@ -53,6 +55,7 @@ public record HeartbeatResponse(
                 cluster.coordinators(),
                 cluster.problems(),
                 cluster.warnings(),
-                seeding.word());
+                seeding.word(),
+                wanted);
     }
 }

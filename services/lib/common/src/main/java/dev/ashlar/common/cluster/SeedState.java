@@ -1,8 +1,8 @@
 package dev.ashlar.common.cluster;
 
-/** Progress of a new cluster that starts from a checkpoint (ADR 011), or of one store's seed. */
+/** Progress of a new cluster that starts from a seed (ADR 011), or of one store's seed. */
 public enum SeedState implements Word {
-    /** The cluster has no shards, and accepts no seed: it does not wait for a restore, or lacks stores. */
+    /** The cluster has no shards, and accepts no seed: it does not wait for a restore, or lacks a process. */
     FORMING,
     /** The cluster has no shards, and a store may be seeded. */
     WAITING,
@@ -14,7 +14,7 @@ public enum SeedState implements Word {
     DECLINED,
     /** Shards that began on one store lack voters. */
     COPYING,
-    /** A disk was lost before a shard could survive that. */
+    /** The seeded disk was lost before a shard had a second voter. */
     LOST,
     FORMED,
     /** A store has no seed. */

@@ -53,9 +53,14 @@ public final class KubernetesApi implements AutoCloseable {
         return Path.of(environment.getOrDefault("KUBERNETES_SERVICE_ACCOUNT_DIR", ACCOUNT.toString()));
     }
 
+    /** Whether the environment names an API server, as that of every pod does. */
+    public static boolean isConfigured(Map<String, String> environment) {
+        return !host(environment).isEmpty();
+    }
+
     /** Whether this process runs in a pod with a service account token. */
     public static boolean isAvailable(Map<String, String> environment, Path account) {
-        return !host(environment).isEmpty() && Files.isReadable(account.resolve("token"));
+        return isConfigured(environment) && Files.isReadable(account.resolve("token"));
     }
 
     public String namespace() throws IOException {

@@ -28,6 +28,7 @@ import dev.ashlar.store.etcd.adapter.LeaderCalls;
 import dev.ashlar.store.etcd.local.LocalExecutor;
 import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.replica.Replica;
+import dev.ashlar.store.replica.Replicas;
 
 /**
  * Keyspaces that a directory declares: one file for each, named like the keyspace, with its {@linkplain DeclaredLimits limits}. On Kubernetes a ConfigMap
@@ -35,7 +36,8 @@ import dev.ashlar.store.replica.Replica;
  * Removing a file deletes nothing.
  *
  * <p>A starting store is not ready until it finds the keyspaces. That wait is limited, because the leader may be missing, have
- * other files, or refuse a creation.
+ * other files, or refuse a creation. While a restore has closed the cluster's keys, no keyspace is created, since it
+ * would be open. The restore must reach the stores, so they do not wait for one either.
  */
 @Singleton
 public class DeclaredKeyspaces {
@@ -51,6 +53,7 @@ public class DeclaredKeyspaces {
     private final EtcdBackends backends;
     private final Membership membership;
     private final StoreStart start;
+    private final Replicas replicas;
     /** The last refused creation of each keyspace, so that it is logged once. */
     private final Map<String, String> refusals = new ConcurrentHashMap<>();
 
@@ -64,7 +67,9 @@ public class DeclaredKeyspaces {
             LeaderCalls leader,
             EtcdBackends backends,
             Membership membership,
-            StoreStart start) {
+            StoreStart start,
+            Replicas replicas) {
+        this.replicas = replicas;
         this.vertx = vertx;
         this.directory = config.keyspacesDir();
         this.work = work;
@@ -105,6 +110,9 @@ public class DeclaredKeyspaces {
 
     /** Applies the directory, and schedules the next pass when this one has ended. */
     private void look(Path declared) {
+        if (isBeingRestored(replicas.of(Replicas.KEYSPACES))) {
+            start.stopAwaitingKeyspaces();
+        }
         vertx.executeBlocking(() -> ConfigMapFiles.read(declared), false)
                 .onFailure(unreadable -> {
                     publish(Map.of("", declared + " cannot be read: " + unreadable));
@@ -163,9 +171,13 @@ public class DeclaredKeyspaces {
         problems = found;
     }
 
+    private static boolean isBeingRestored(Replica replica) {
+        return replica != null && replica.kv().keyTable().isBeingRestored();
+    }
+
     private Future<?> create(Replica replica, String name, DeclaredLimits limits) {
         KeyspaceEntry existing = replica.kv().keyspaces().byName().get(name);
-        if (existing != null && limits.areThoseOf(existing)) {
+        if (existing == null ? isBeingRestored(replica) : limits.areThoseOf(existing)) {
             return Future.succeededFuture();
         }
         KeyspaceCreation creation = KeyspaceCreation.newBuilder()

@@ -17,7 +17,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 
 import dev.ashlar.common.Limits;
-import dev.ashlar.common.cluster.SeedState;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.memory.Account;
@@ -38,7 +37,6 @@ import dev.ashlar.store.kv.command.TxnOp;
 import dev.ashlar.store.kv.command.TxnResult;
 import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.kv.row.KeyTableStatus;
-import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
@@ -50,23 +48,16 @@ public class LocalCommands {
 
     private final Vertx vertx;
     private final Replicas replicas;
-    private final ClusterMap map;
     private final RequestDeadlines deadlines;
     private final LeaderLookups lookups;
     private final Budget budget;
 
     @Inject
     LocalCommands(
-            Vertx vertx,
-            Replicas replicas,
-            ClusterMap map,
-            RequestDeadlines deadlines,
-            LeaderLookups lookups,
-            StoreMemory memory) {
+            Vertx vertx, Replicas replicas, RequestDeadlines deadlines, LeaderLookups lookups, StoreMemory memory) {
         this.budget = memory.budget();
         this.vertx = vertx;
         this.replicas = replicas;
-        this.map = map;
         this.deadlines = deadlines;
         this.lookups = lookups;
     }
@@ -102,8 +93,8 @@ public class LocalCommands {
                     ErrorCode.NO_LEADER,
                     "the leader does not know yet that the cluster is finalized. Nothing was changed");
         }
-        if (call.command() instanceof KvCommand.Lock && replica.kv().keyTable().isClosed() && mayLackVoters()) {
-            // A lock on the seeded store alone would be lost with its disk.
+        boolean isOfLocks = call.command() instanceof KvCommand.Lock || call.command() instanceof KvCommand.FindLocks;
+        if (isOfLocks && replica.kv().keyTable().isBeingRestored()) {
             throw KeyTableStatus.closedError();
         }
         if (call.command() instanceof KvCommand.DeleteRange range && LeaderLookups.isSearch(call)) {
@@ -123,11 +114,6 @@ public class LocalCommands {
                             call.keyspace(),
                             told)));
         }
-    }
-
-    private boolean mayLackVoters() {
-        return map.seeding() == SeedState.COPYING
-                || (map.seeding() == SeedState.UNKNOWN && replicas.seedState() == SeedState.STAGED);
     }
 
     /** A command cannot wait once it is in the log, so its result is estimated from the present values of the keys it reads. */

@@ -79,6 +79,9 @@ public class HistoryRoute {
         vertx.executeBlocking(() -> replica.kv().history(after, bytes).encode(withLaterKeys), false)
                 .onComplete(read -> {
                     if (read.succeeded() && !request.response().closed()) {
+                        if (replica.kv().keyTable().isBeingRestored()) {
+                            request.response().putHeader(RowSource.RESTORING, "true");
+                        }
                         request.response().end(Buffer.buffer(read.result()));
                     } else if (read.failed()) {
                         String why = read.cause() instanceof IOException

@@ -12,12 +12,13 @@ import dev.ashlar.etcd.proto.KeyTableRow;
  *
  * @param row empty while the shard has an older data format
  * @param nextCleaningMs the shard's time from which a cleaning has something to do; {@link Long#MAX_VALUE} for never
+ * @param isBeingCopied whether {@code ashlar migrate} is copying an etcd into the table
  */
-public record KeyTableStatus(Optional<KeyTableRow> row, long nextCleaningMs) {
+public record KeyTableStatus(Optional<KeyTableRow> row, long nextCleaningMs, boolean isBeingCopied) {
     /** The data format that has key tables. */
     public static final int FORMAT = 4;
 
-    public static final KeyTableStatus NONE = new KeyTableStatus(Optional.empty(), Long.MAX_VALUE);
+    public static final KeyTableStatus NONE = new KeyTableStatus(Optional.empty(), Long.MAX_VALUE, false);
 
     public boolean exists() {
         return row.isPresent();
@@ -42,9 +43,17 @@ public record KeyTableStatus(Optional<KeyTableRow> row, long nextCleaningMs) {
                 Math.min(finalized, FORMAT - 1), obstacle.isEmpty() ? withoutObstacle : "waits: " + obstacle);
     }
 
-    /** Whether a restore has closed the keys to clients. */
+    /** Whether a restore or a migration from etcd has closed the keys to clients. */
     public boolean isClosed() {
         return row.isPresent() && row.get().getClosed();
+    }
+
+    /**
+     * Whether a restore has closed the keys. Stores then refuse locks, watches and the history too. They do so before
+     * they propose or read, since data format 4 applies a lock's entry also while the keys are closed.
+     */
+    public boolean isBeingRestored() {
+        return isClosed() && !isBeingCopied;
     }
 
     /** The error for a client while the keys are closed. */

@@ -23,9 +23,14 @@ record CheckpointCluster(LocalCluster cluster) implements AutoCloseable {
 
     /** Starts a cluster that waits for a restore. */
     static CheckpointCluster waiting(String name, ClusterSize size) {
+        return waiting(name, size, (_, _) -> {});
+    }
+
+    static CheckpointCluster waiting(String name, ClusterSize size, Settings more) {
         Settings settings = (process, environment) -> {
             Settings.ETCD.apply(process, environment);
             environment.put(process.startsWith("store-") ? "ASHLAR_LOG_RESERVE" : "ASHLAR_AWAIT_RESTORE", "true");
+            more.apply(process, environment);
         };
         return new CheckpointCluster(
                 LocalCluster.start(name, size, settings, started -> new CheckpointCluster(started).awaitWaiting()));

@@ -9,8 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -25,11 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import dev.ashlar.acceptance.backup.AshlarCli.Ran;
-import dev.ashlar.acceptance.backup.RestoreProxy.Fate;
 import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
@@ -37,11 +33,10 @@ import dev.ashlar.acceptance.cluster.Unavailable;
 import dev.ashlar.common.cluster.ClusterView;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 /**
- * Interrupts a seeding at each kind of request, and kills a process at each of its steps. The seed chooses among the
- * requests of a kind, and whether the command line or the Job meets a killed process.
+ * Kills a process at each step of a seeding. The seed chooses whether the command line or the Job meets it.
+ * {@link RestoreMatrixTest} interrupts each kind of request.
  */
 @Tag("checkpoints")
 class InterruptedSeedingTest {
@@ -93,41 +88,6 @@ class InterruptedSeedingTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void everyRequestFails(Client client) throws IOException {
-        Random random = new Random(SEED);
-        try (CheckpointCluster target = CheckpointCluster.waiting("seeding-" + client, new ClusterSize(1, 1, 1));
-                RestoreProxy proxy = new RestoreProxy(target.store().ports().url())) {
-            restore(client, proxy.url()).ends(0);
-            List<String> kinds = proxy.kinds();
-            assertThat(kinds).contains("PUT /v1/seed");
-            checkRestored(target, client);
-
-            for (String kind : new LinkedHashSet<>(kinds)) {
-                boolean isRead = kind.matches("GET .*|POST check|POST count");
-                for (Fate fate : isRead ? List.of(Fate.FAILS_BEFORE) : List.of(Fate.FAILS_BEFORE, Fate.FAILS_AFTER)) {
-                    // The number of polls differs from run to run.
-                    int number = kind.startsWith("GET") ? 1 : 1 + random.nextInt(Collections.frequency(kinds, kind));
-                    target.replaceDisks();
-                    proxy.at(kind, number, () -> fate);
-
-                    assertThatCode(() -> {
-                                Ran interrupted = restore(client, proxy.url());
-                                assertThat(proxy.isBroken()).isTrue();
-                                assertThat(interrupted.exit())
-                                        .as(interrupted.output())
-                                        .isNotZero();
-                                resume(client, target).ends(0);
-                                checkRestored(target, client);
-                            })
-                            .as("seed %d: request %d of '%s' %s", SEED, number, kind, fate)
-                            .doesNotThrowAnyException();
-                }
-            }
-        }
-    }
-
     static Stream<Arguments> kills() {
         List<Arguments> kills = new ArrayList<>();
         int shift = new Random(SEED).nextInt(2);
@@ -164,7 +124,7 @@ class InterruptedSeedingTest {
                 resume(client, target).ends(0);
             }
 
-            assertThat(target.voters()).isEqualTo(3);
+            target.cluster().await("all voters", () -> target.voters() == 3);
             checkRestored(target, client);
         }
     }

@@ -43,19 +43,21 @@ class SeededClusterTest {
     }
 
     @Test
-    void clientsSeeNothingUntilAllVotersExist() {
+    void clientsSeeNothingUntilAMajorityHasTheData() {
         try (CheckpointCluster target = CheckpointCluster.waiting("seeded-closed", ClusterSize.ONE_COORDINATOR)) {
             assertThat(problems(target)).contains("waiting for a restore");
             assertThat(target.ashlar("restore", checkpoint, "--dry-run").ends(0))
                     .containsIgnoringCase("seed");
             assertThat(CheckpointCluster.seedState(target.store())).isEqualTo("waiting");
             checkRefuses(target.apis());
-            ServerProcess late = target.cluster().stores().getLast();
+            List<ServerProcess> late = target.cluster().stores().subList(1, 3);
             CompletableFuture<Ran> restore;
 
-            try (ServerProcess _ = withoutDiskSpace(late)) {
+            try (ServerProcess _ = withoutDiskSpace(late.getFirst());
+                    ServerProcess _ = withoutDiskSpace(late.getLast())) {
                 restore = AshlarCli.inBackground(() -> target.ashlar("restore", checkpoint));
-                target.cluster().await("two voters", () -> target.voters() == 2);
+                target.cluster().await("the first voter", () -> target.voters() == 1);
+                target.awaitKeyTables();
             }
 
             target.cluster().runningStores().forEach(store -> checkRefuses(new BothApis(store)));
@@ -68,10 +70,33 @@ class SeededClusterTest {
                     .toString()
                     .contains("brief/"));
             assertThat(restore).isNotDone();
-            late.start();
-            restore.join().ends(0);
-            assertThat(target.voters()).isEqualTo(3);
+            late.getFirst().start();
+
+            assertThat(restore.join().ends(0))
+                    .containsPattern(
+                            "shard 0 has 2 of 3 voters.*" + late.getLast().name());
+            assertThat(AwkwardData.visible(target.apis())).containsExactlyElementsOf(saved);
+            late.getLast().start();
+            target.cluster().await("all voters", () -> target.voters() == 3);
             checkData(target);
+        }
+    }
+
+    /** Regression: the status advised empty disks for a cluster with two voters, of which one had all acknowledged writes. */
+    @Test
+    void aDiskThatIsLostAfterTheKeysHaveOpenedIsAnOrdinaryLossOfQuorum() {
+        try (CheckpointCluster target = CheckpointCluster.waiting("seeded-open", ClusterSize.ONE_COORDINATOR);
+                ServerProcess _ = withoutDiskSpace(target.cluster().stores().getLast())) {
+            target.ashlar("restore", checkpoint).ends(0);
+            target.apis().put("/v1/kv/acknowledged", "1");
+
+            target.store().kill();
+            target.cluster().loseDisk(target.store());
+            target.store().start();
+
+            target.cluster()
+                    .await("the status to name the loss", () -> problems(target).contains("lost its disk"));
+            assertThat(problems(target)).doesNotContain("empty disks");
         }
     }
 
@@ -89,6 +114,8 @@ class SeededClusterTest {
                         "GET /v1/kv/order", "",
                         "GET /v1/kv/order?consistency=stale", "",
                         "GET /v1/kv?prefix=app/", "",
+                        "GET /v1/watch", "",
+                        "GET /v1/history?key=order", "",
                         "PUT /v1/kv/early", "1",
                         "POST /v1/txn", "{\"then\":[{\"op\":\"get\",\"key\":\"order\"}]}",
                         "GET /v1/keyspaces/team/kv/http/typed", "",
@@ -148,6 +175,7 @@ class SeededClusterTest {
             archived.startArchiver();
             seeded.ashlar("restore", checkpoint).ends(0);
 
+            seeded.cluster().awaitFullyReplicated();
             seeded.cluster().awaitPreferredLeaders();
             seeded.ashlar("backup", "--checkpoint", again).ends(0);
             checkThatAFollowerSentIt(seeded);

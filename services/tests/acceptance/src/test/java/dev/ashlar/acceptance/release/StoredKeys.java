@@ -25,6 +25,10 @@ import static org.assertj.core.api.Assertions.within;
 record StoredKeys(Http store, JsonNode expected) {
     /** Checks a cluster that runs on a released data directory. */
     void checkOpened() {
+        if (expected.path("restored").asBoolean()) {
+            checkRestored();
+            return;
+        }
         Map<String, JsonNode> found = list("/v1");
         Expect.each("key", found, Expect.by("key", expected.get("items")));
         checkTimesToLive(found);
@@ -43,7 +47,7 @@ record StoredKeys(Http store, JsonNode expected) {
     /** Checks a cluster into which a backup was restored: revisions and fencing tokens must not come again. */
     void checkRestored() {
         Map<String, JsonNode> found = list("/v1");
-        Map<String, JsonNode> wanted = Expect.by("key", expected.get("items"));
+        Map<String, JsonNode> wanted = Expect.by("key", expected.get("items").deepCopy());
         assertThat(found.keySet()).isEqualTo(wanted.keySet());
         wanted.forEach((key, item) -> assertThat(found.get(key).path("revision").asLong())
                 .as("revision of %s", key)

@@ -30,6 +30,7 @@ final class FakeApiServer implements AutoCloseable {
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final Path account;
     private long version;
+    private boolean isUnavailable;
 
     FakeApiServer(Path account) throws IOException {
         this.account = account;
@@ -72,6 +73,11 @@ final class FakeApiServer implements AutoCloseable {
         });
     }
 
+    /** Sets whether every request gets 503. */
+    synchronized void setUnavailable(boolean unavailable) {
+        isUnavailable = unavailable;
+    }
+
     synchronized void remove(String name) {
         objects.remove(name);
     }
@@ -100,6 +106,9 @@ final class FakeApiServer implements AutoCloseable {
     }
 
     private int execute(String verb, String name, JsonNode body) {
+        if (isUnavailable) {
+            return 503;
+        }
         JsonNode metadata = get(name).path("metadata");
         switch (verb) {
             case "GET" -> reads.merge(name, 1, Integer::sum);

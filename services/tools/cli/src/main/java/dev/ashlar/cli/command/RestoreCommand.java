@@ -50,8 +50,9 @@ public final class RestoreCommand implements Command {
                                 + " no key is ever overwritten. Values, content types and remaining TTLs"
                                 + " are kept. Revisions (ETags) continue above those of the backup if the cluster is"
                                 + " finalized; otherwise they start over.",
-                        "A checkpoint seeds a new cluster that waits for a restore and has the same number of shards. For any other"
-                                + " use it is converted first, which needs the store's program, and twice its size in ASHLAR_SORT_DIR.",
+                        "A checkpoint seeds a new cluster that waits for a restore, has the same number of shards, and has room for"
+                                + " the whole file on one store. For any other"
+                                + " use it is converted first, which needs the store's program, and room for one shard and the uncompressed data in ASHLAR_SORT_DIR.",
                         "A snapshot (etcdctl snapshot save) of a keyspace other than default needs no empty cluster:"
                                 + " only that keyspace must be new or deleted.",
                         "An interrupted restore keeps what it has written, and --resume writes the rest. For one key"
@@ -202,17 +203,24 @@ public final class RestoreCommand implements Command {
 
     private static Restore.Result write(PrintStream err, Restorer restore, Plan.Steps plan, Request request)
             throws InterruptedException {
-        String resume = "What was restored stays; continue with --resume: " + request.resumeCommand();
         try {
             return restore.run(plan, Progress.onTerminal(err, "restore"));
+        } catch (Conversion.ImpossibleException impossible) {
+            throw new CliException(ExitCode.REFUSED, impossible.getMessage() + ". " + next(restore, request));
         } catch (IOException changed) {
             throw new CliException(
                     ExitCode.REFUSED,
-                    "the backup changed while it was read: " + FileTrouble.of(changed) + ". " + resume);
+                    "the backup changed while it was read: " + FileTrouble.of(changed) + ". " + next(restore, request));
         } catch (AshlarException failed) {
-            err.println("the restore was interrupted. " + resume);
+            err.println("the restore was interrupted. " + next(restore, request));
             throw failed;
         }
+    }
+
+    private static String next(Restorer restore, Request request) {
+        return restore.hasBegun()
+                ? "What was restored stays; continue with --resume: " + request.resumeCommand()
+                : "No key was served from this backup; repeat the command: " + request.command();
     }
 
     private static int report(Session session, Restore.Result result, boolean resumed) {

@@ -3,6 +3,7 @@ package dev.ashlar.cli.command;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
+import java.util.stream.Stream;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
@@ -17,7 +18,9 @@ import dev.ashlar.cli.output.ValuePreview;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.client.http.Problem;
 import dev.ashlar.common.cluster.ClusterView;
+import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
@@ -29,7 +32,10 @@ public final class StatusCommand implements Command {
     @Override
     public Syntax syntax() {
         return new Syntax("status", "Show shards, stores and coordinators, and whether all is well.")
-                .flag("--check", "Exit code 1 unless the health is ok, no keyspace is full, and all quotas are valid.")
+                .flag(
+                        "--check",
+                        "Exit code 1 unless the health is ok, the cluster's keys are open, no keyspace is full, and all quotas"
+                                + " are valid.")
                 .flag("-w, --watch", "A live view of processes, versions and the last 15 minutes, until Ctrl-C.")
                 .option("--frames", "N", "With --watch: end after N frames.")
                 .footer(
@@ -64,16 +70,36 @@ public final class StatusCommand implements Command {
         boolean json = root.output() == OutputFormat.json;
         JsonValue keyspaces = json && !check ? JsonValue.NOTHING : keyspaces(response.from());
         List<String> keyspaceProblems = KeyspaceLine.problems(keyspaces);
+        boolean isClosed = KeyspaceLine.isClusterClosed(keyspaces)
+                || ((check || !json)
+                        && Health.isOk(view)
+                        && !KeyspaceLine.isMigrating(keyspaces)
+                        && refusesKeys(response.from()));
         if (json) {
             root.terminal().out().println(JsonValue.of(response));
-            keyspaceProblems.forEach(
-                    problem -> root.terminal().err().println("ashlar: " + ValuePreview.printable(problem)));
+            Stream.concat(
+                            keyspaceProblems.stream(),
+                            Stream.of(KeyspaceLine.CLUSTER_CLOSED).filter(_ -> isClosed))
+                    .forEach(problem -> root.terminal().err().println("ashlar: " + ValuePreview.printable(problem)));
         } else {
             ClusterTables.print(view, KeyspaceLine.of(keyspaces), root.terminal());
             print("problems of keyspaces", keyspaceProblems);
-            print("unfinished restores, which stop every backup", KeyspaceLine.unfinishedRestores(keyspaces));
+            print(
+                    "unfinished restores, which stop every backup",
+                    isClosed ? List.of(KeyspaceLine.CLUSTER_CLOSED) : KeyspaceLine.unfinishedRestores(keyspaces));
         }
-        return (check && !(Health.isOk(view) && keyspaceProblems.isEmpty()) ? ExitCode.NO : ExitCode.OK).number();
+        boolean isWell = Health.isOk(view) && keyspaceProblems.isEmpty() && !isClosed;
+        return (check && !isWell ? ExitCode.NO : ExitCode.OK).number();
+    }
+
+    /** Whether any shard's keys are closed. The list of keyspaces knows only shard 0, and not every token may read it. */
+    private boolean refusesKeys(URI server) throws InterruptedException {
+        try {
+            Answer response = root.stores().once(server, Call.get("/v1/kv?keys_only=true&limit=1"));
+            return !response.ok() && Problem.of(response).code().equals(ErrorCode.RESTORING.code());
+        } catch (IOException silent) {
+            return false;
+        }
     }
 
     private void print(String heading, List<String> lines) {

@@ -8,6 +8,8 @@ import dev.ashlar.common.backup.UnfinishedRestore;
 
 /** Formats what {@code ashlar status} says about keyspaces: their number, quota usage and unfinished restores. */
 public final class KeyspaceLine {
+    public static final String CLUSTER_CLOSED = "the cluster's keys are closed. " + UnfinishedRestore.OF_CLUSTER;
+
     private static final int NAMES_MAX = 10;
     private static final int PERCENT = 100;
 
@@ -65,22 +67,38 @@ public final class KeyspaceLine {
     }
 
     /**
-     * Returns a message for each running or interrupted restore of a keyspace or of the whole cluster, with the command
+     * Returns a message for each running or interrupted restore of a keyspace, with the command
      * that completes it. The cluster refuses full backups while a restore is unfinished.
      */
     public static List<String> unfinishedRestores(JsonValue list) {
-        boolean isOfCluster = list.path("keys_closed").asBoolean();
         List<String> restores = new ArrayList<>();
         for (JsonValue keyspace : list.path("keyspaces")) {
             String name = keyspace.path("name").asText();
-            String state = keyspace.path("state").asText();
-            if (name.equals("default")) {
-                isOfCluster = state.equals("restoring") || (isOfCluster && !state.equals("migrating"));
-            } else if (state.equals("restoring")) {
+            if (keyspace.path("state").asText().equals("restoring")) {
                 restores.add("keyspace " + name + " is closed. " + UnfinishedRestore.ofKeyspace(name));
             }
         }
-        return isOfCluster ? List.of("the cluster's keys are closed. " + UnfinishedRestore.OF_CLUSTER) : restores;
+        return restores;
+    }
+
+    /** Whether a restore has closed the keys of shard 0, or the keyspace {@code default}. */
+    public static boolean isClusterClosed(JsonValue list) {
+        return stateOfDefault(list).equals("restoring")
+                || (list.path("keys_closed").asBoolean() && !isMigrating(list));
+    }
+
+    /** Whether an etcd is being migrated into {@code default}, which closes the keys as a restore does. */
+    public static boolean isMigrating(JsonValue list) {
+        return stateOfDefault(list).equals("migrating");
+    }
+
+    private static String stateOfDefault(JsonValue list) {
+        for (JsonValue keyspace : list.path("keyspaces")) {
+            if (keyspace.path("name").asText().equals("default")) {
+                return keyspace.path("state").asText();
+            }
+        }
+        return "";
     }
 
     /** Percentage of its quota that a keyspace has used; -1 without a quota. */
