@@ -70,6 +70,20 @@ class CompletionTest {
     }
 
     @Test
+    void aTildeIsQuotedWherePrintfLeavesItAloneAsOnMacOs() throws Exception {
+        Files.writeString(folder.resolve("script"), Ran.ashlar("completion").out());
+
+        assertThat(output(new ProcessBuilder("bash", "--norc", "-c", """
+                source ./script
+                printf() { if [ "$1" = -v ]; then builtin printf -v "$2" %s "$4"; else builtin printf "$@"; fi; }
+                ashlar() { echo '~/a'; }
+                COMP_LINE='ashlar get ' COMP_POINT=11
+                _ashlar
+                echo "${COMPREPLY[*]}"
+                """))).isEqualTo("\\~/a");
+    }
+
+    @Test
     void completionContinuesInAFolderWhoseNameWasQuoted() throws Exception {
         assertThat(complete("get my\\ app\\;/d", "my app;/db")).isEqualTo("my\\ app\\;/db");
         assertThat(Files.readString(folder.resolve("asked")).strip()).endsWith(" -- my app;/d");

@@ -370,6 +370,40 @@ class ImportFilesTest {
                         "p/c=12345678901234567890");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            /* generated */ {"port": 5432} | port=5432
+            // settings;{"port": 5432}     | port=5432
+            /*: all                        | /*=all
+            /**/: {port: 5432}             | /**/.port=5432
+            """)
+    void commentsDoNotHideThatAPipeHasJson(String text, String item) {
+        accepts(1);
+
+        Ran ran = Ran.ashlar(Map.of(), text.replace(';', '\n'), "import", "-", "--flatten", "-e", store.url());
+
+        assertThat(sent()).as(ran.err()).containsExactly(item);
+    }
+
+    @Test
+    void aNameThatQuarkusWouldQuoteGetsAWarning() throws IOException {
+        files("a.yaml", """
+                quarkus:
+                  rest-client:
+                    org.acme.Shop: {url: a}
+                    '"org.acme.Cart"': {url: b}
+                "%dev": {quarkus: {org.acme: c}}
+                logging: {org.acme: d}
+                """);
+        accepts(4);
+
+        Ran ran = ashlar(directory.resolve("a.yaml"), "--flatten");
+
+        assertThat(ran.err()).contains("2 keys below quarkus with a dot", "(line 3, line 5)");
+        assertThat(sent())
+                .startsWith("quarkus.rest-client.org.acme.Shop.url=a", "quarkus.rest-client.\"org.acme.Cart\".url=b");
+    }
+
     /** A semicolon stands for a line break. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
@@ -381,11 +415,18 @@ class ImportFilesTest {
             a.yaml | a: &x [*x]                    | the alias on line 1
             a.yaml | a: {{ secret }}               | a template
             a.yaml | a: {<<: secret}               | not a mapping
-            a.yaml | a:;\tb: secret                | not valid YAML at line 2
+            a.yaml | a:;\tb: secret                | cannot be read as YAML 1.1 at line 2
             a.yaml | a:;\u00a0\u00a0b: secret      | line 2 is indented with non-breaking
             a.yaml | a:;  b:\u00a0secret            | line 2 has a non-breaking space
             a.yaml | a: 1;b: "secret               | from line 2
             a.yaml | a: 1;b: \u001bsecret          | line 2 has the character U+001B
+            a.yaml | a:\tsecret                    | line 1, column 3. Replace the tab
+            a.yaml | a: "x\\/secret"               | write / without one
+            a.yaml | a: "x\\Usecretive"            | begins an escape
+            a.yaml | a: "x\\UFFFFFFFFsecret"       | backslash
+            a.yaml | a: [http://x/a?secret]        | put a value with ? in quotes
+            a.yaml | a: !secret!x b                | YAML 1.1 at line 1
+            a.yaml | a: 1;secret;b: 2              | A name ends with a colon
             a.yaml | a=secret                      | needs names at the top level
             a.yaml | - secret                      | this is a list
             a.yaml | ---                           | it has no keys
@@ -407,10 +448,12 @@ class ImportFilesTest {
             chain.append("a%1$d: &a%1$d [*a%2$d]\n".formatted(i, i - 1));
         }
 
-        assertFlattenRefuses("a.yaml", aliases.toString(), "with its aliases expanded");
+        assertFlattenRefuses("a.yaml", aliases.toString(), "expands to more than 500000 nodes");
         assertFlattenRefuses("a.yaml", chain.toString(), "more than 64 levels");
         assertFlattenRefuses("a.yaml", "a: " + "[".repeat(10_000), "more than 64 levels");
         assertFlattenRefuses("a.json", "{\"a\":" + "[".repeat(10_000), "more than 64 levels");
+        // The missing brackets show that the parser stops at the limit, before it has built the whole tree.
+        assertFlattenRefuses("a.json", "{\"a\":[" + "0,".repeat(500_000), "expands to more than 500000 nodes");
         assertFlattenRefuses("a.yaml", "a: " + "x".repeat(3 << 20), "larger than 3 MiB");
     }
 
@@ -418,7 +461,7 @@ class ImportFilesTest {
         Ran ran = ashlar(Files.writeString(directory.resolve(name), text), "--flatten");
 
         assertThat(ran.exit()).isEqualTo(3);
-        assertThat(ran.err()).contains(cause, "Nothing was written").doesNotContain("secret");
+        assertThat(ran.err()).contains(cause, "Nothing was written").doesNotContain("secret", "FFFF");
         assertThat(store.asked).isEmpty();
     }
 

@@ -192,6 +192,13 @@ class ImportTest {
             {"header":{}}{"header":{}}                         | one export at a time
             {"key":"port","text":8080}                         | `text` must be a JSON string
             {"key":"a","text":"b","ttl":"zz"}                  | `ttl`
+            {"key":"a","text":"b","content_type":7}            | `content_type` must be a JSON string
+            {"key":"a","text":"b","content_type":""}           | `content_type` must have
+            {"key":"a","text":"b","idempotency_key":""}        | `idempotency_key` must have
+            {"key":"a","text":"b","revision":"7"}              | `revision` must be
+            {"key":"a","text":"b","absent":"true"}             | `absent` must be
+            {"key":"a","text":"b","absent":true,"revision":7}  | exclude each other
+            {"op":"delete","key":"a","text":"b"}               | a delete takes no value
             """)
     void anIncompleteInputIsAnError(String input, String message) {
         Ran ran = ashlar(input);
@@ -299,6 +306,14 @@ class ImportTest {
         assertThat(ashlar("{\"key\":\"a\",\"text\":\"1\"}\n").exit()).isZero();
         assertThat(store.asked).hasSize(2);
         assertThat(store.asked.get(0).body()).isEqualTo(store.asked.get(1).body());
+    }
+
+    @Test
+    void aRefusedRetryDoesNotClaimThatNothingWasWritten() {
+        store.answers(207, "{\"items\":[{\"status\":504,\"code\":\"timeout\"}]}")
+                .refuses(403, "forbidden", "the token was removed");
+
+        assertThat(ashlar("{\"key\":\"a\",\"text\":\"1\"}\n").err()).contains("later ones may have been");
     }
 
     @Test

@@ -63,6 +63,15 @@ class CommandLineTest {
         assertThat(AshlarCli.run(stores, "get", "cli/a").exit()).isEqualTo(1);
     }
 
+    @Test
+    void yamlAndJsonAreFlattened() {
+        AshlarCli.runInShell(Map.of("ASHLAR_ENDPOINT", stores), """
+                        echo 'hosts: [a, b]' | ashlar import - --flatten --prefix flat/ &&
+                        echo '{"host":"db","port":5432}' | ashlar import - --flatten --prefix flat/""").ends(0);
+
+        assertThat(ok("ls", "flat/", "--count").strip()).isEqualTo("4");
+    }
+
     /** Regression: a killed {@code ashlar lock} left its command running while another process acquired the lock. */
     @Test
     void commandUnderLockEndsWithItsHolder() {

@@ -1,2 +1,2 @@
-/** The native command line against a real cluster, in {@code make test-native}. */
+/** The commands and options of {@code ashlar} against real clusters. */
 package dev.ashlar.acceptance.cli;

@@ -6,18 +6,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import dev.ashlar.client.error.AshlarException;
+import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.client.http.Problem;
 
 /**
  * Sends puts and deletes with {@code POST /v1/batch}. Each carries an idempotency key, so it is applied only once even
- * if it is retried after a leader election or a broken connection. Thread-safe.
+ * if it is retried after a leader election or a broken connection. Not thread-safe.
  */
 public final class BatchSender {
     /** Maximum number of puts and deletes in one batch request. */
@@ -29,6 +32,9 @@ public final class BatchSender {
     private static final long PAUSE_MS = 250;
     private static final Pattern ITEM = Pattern.compile("\\bitems\\[(\\d{1,6})]");
 
+    /** Statuses with which a store refuses a batch before its first item: for the token, or a missing keyspace. */
+    private static final Set<Integer> REFUSALS = Set.of(401, 403, 409);
+
     /** A put or delete of a batch that failed, with the API's error code and message. */
     public record Refused(BulkItem item, String code, String detail) {}
 
@@ -37,6 +43,8 @@ public final class BatchSender {
 
     private final ApiClient stores;
     private final long timeoutMs;
+    private long numberedItems;
+    private boolean mayHaveApplied;
 
     /** Creates a sender that retries writes after temporary errors, for up to {@code timeoutMs} per batch. */
     public BatchSender(ApiClient stores, long timeoutMs) {
@@ -51,7 +59,8 @@ public final class BatchSender {
     public List<Refused> send(List<BulkItem> items) throws InterruptedException {
         List<Refused> refused = new ArrayList<>();
         long endNanos = System.nanoTime() + timeoutMs * 1_000_000;
-        List<BulkItem> left = items;
+        List<BulkItem> left = items.stream().map(this::withIdempotencyKey).toList();
+        mayHaveApplied = false;
         while (!left.isEmpty()) {
             List<Refused> later = new ArrayList<>();
             sendOnce(left, refused, later);
@@ -65,12 +74,26 @@ public final class BatchSender {
         return refused;
     }
 
+    /** Whether a store may have applied some items of the last batch, even if {@link #send} threw. */
+    public boolean mayHaveApplied() {
+        return mayHaveApplied;
+    }
+
+    /** Gives an item its idempotency key, unless the input has one. The key is a number, as items can share a line. */
+    private BulkItem withIdempotencyKey(BulkItem item) {
+        Map<String, Object> fields = new LinkedHashMap<>(item.fields());
+        fields.putIfAbsent("idempotency_key", run + "/" + ++numberedItems);
+        return new BulkItem(item.place(), item.key(), fields);
+    }
+
     private void sendOnce(List<BulkItem> items, List<Refused> refused, List<Refused> later)
             throws InterruptedException {
-        JsonValue results;
-        try {
-            results = JsonValue.of(stores.ask(call(items))).path("items");
-        } catch (AshlarException wrong) {
+        boolean isRetry = mayHaveApplied;
+        mayHaveApplied = true;
+        Answer response = stores.send(call(items));
+        if (!response.ok()) {
+            mayHaveApplied = isRetry || response.perhapsDone() || !REFUSALS.contains(response.status());
+            AshlarException wrong = Problem.of(response);
             Matcher item = ITEM.matcher(wrong.detail());
             if (wrong.status() != 400 || !item.find()) {
                 throw wrong;
@@ -83,7 +106,7 @@ public final class BatchSender {
             return;
         }
         int at = 0;
-        for (JsonValue result : results) {
+        for (JsonValue result : JsonValue.of(response).path("items")) {
             int status = result.path("status").asInt();
             // Deleting a missing key (404) counts as success.
             if (status >= 300 && status != 404) {
@@ -103,13 +126,8 @@ public final class BatchSender {
         }
     }
 
-    private Call call(List<BulkItem> items) {
-        List<Map<String, Object>> body = new ArrayList<>();
-        for (BulkItem item : items) {
-            Map<String, Object> fields = new LinkedHashMap<>(item.fields());
-            fields.putIfAbsent("idempotency_key", run + "/" + item.place().replace(' ', '-'));
-            body.add(fields);
-        }
+    private static Call call(List<BulkItem> items) {
+        List<Map<String, Object>> body = items.stream().map(BulkItem::fields).toList();
         return new Call(
                 "POST",
                 "/v1/batch",

@@ -3,17 +3,18 @@ package dev.ashlar.cli.bulk;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
- * Flattens a YAML or JSON document into property names as Spring and Quarkus use them, such as
+ * Flattens a YAML or JSON document into property names as Spring uses them, such as
  * {@code server.hosts[0].name}. The node count and the total size are limited after YAML aliases are expanded, since a
  * few lines of aliases can stand for billions of keys.
  */
 final class DottedKeys {
     static final String NULL_NOTE = "with a null, which is stored as the text that was typed";
 
-    private static final int NODES_MAX = 500_000;
     private static final int CHARS_MAX = 32 << 20;
+    private static final Pattern BELOW_QUARKUS = Pattern.compile("(%[^.]*\\.)?quarkus(\\.|$)");
 
     private final Map<String, Tree.Scalar> values = new LinkedHashMap<>();
     private final Items items;
@@ -49,9 +50,8 @@ final class DottedKeys {
         Tree.checkDepth(depth, node.line());
         chars += key.length()
                 + (node instanceof Tree.Scalar scalar ? scalar.text().length() : 0);
-        if (++nodes > NODES_MAX || chars > CHARS_MAX) {
-            throw new IOException(
-                    "with its aliases expanded, it has more than " + NODES_MAX + " nodes or 32 MiB; split it");
+        if (++nodes > Tree.NODES_MAX || chars > CHARS_MAX) {
+            throw Tree.tooLarge();
         }
         switch (node) {
             case Tree.Scalar scalar -> addValue(key, scalar);
@@ -65,6 +65,7 @@ final class DottedKeys {
             }
             case Tree.Mapping(int line, var entries) -> {
                 for (Map.Entry<String, Tree> entry : entries.entrySet()) {
+                    noteUnquotedDot(key, entry.getKey(), entry.getValue().line());
                     add(joined(key, entry.getKey()), entry.getValue(), depth + 1);
                 }
                 if (entries.isEmpty() && depth > 0) {
@@ -83,6 +84,17 @@ final class DottedKeys {
             return parent;
         }
         return parent.isEmpty() || name.startsWith("[") ? parent + name : parent + "." + name;
+    }
+
+    /** Warns of a name with a dot below {@code quarkus}. Quarkus puts such a name in quotes, and Spring does not. */
+    private void noteUnquotedDot(String parent, String name, int line) {
+        if (name.contains(".")
+                && !name.contains("\"")
+                && BELOW_QUARKUS.matcher(parent).lookingAt()) {
+            items.noteKey(
+                    "line " + line,
+                    "below quarkus with a dot in a name; for Quarkus' quoted form, write the name as '\"org.acme\"'");
+        }
     }
 
     private void addEmpty(String key, int line) throws IOException {

@@ -32,7 +32,7 @@ public final class ImportSource implements AutoCloseable {
         NESTED_JSON,
         /**
          * The format of a {@code --flatten} input whose file name indicates neither JSON nor YAML. The input is parsed
-         * as JSON if it begins with a brace, and as YAML otherwise.
+         * as JSON if it begins with a brace after any comments, and as YAML otherwise.
          */
         NESTED
     }
@@ -206,7 +206,7 @@ public final class ImportSource implements AutoCloseable {
     }
 
     private void flatten(String text, Items items) throws IOException, InterruptedException {
-        boolean isJson = format == Format.NESTED ? text.stripLeading().startsWith("{") : format == Format.NESTED_JSON;
+        boolean isJson = format == Format.NESTED ? JsonTree.beginsObject(text) : format == Format.NESTED_JSON;
         Optional<Tree> root = isJson ? JsonTree.read(text, items) : YamlTree.read(text, items);
         if (root.isPresent()) {
             DottedKeys.put(root.get(), items);

@@ -7,6 +7,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 import dev.ashlar.cli.output.ValuePreview;
 import dev.ashlar.client.http.JsonValue;
@@ -23,6 +24,8 @@ final class JsonExport {
 
     private static final Set<String> FIELDS =
             Set.of("op", "key", "value", "text", "content_type", "ttl", "revision", "absent", "idempotency_key");
+
+    private static final Pattern CONTENT_TYPE = Pattern.compile("[ -~]{1," + Limits.CONTENT_TYPE_BYTES_MAX + "}");
 
     private final Documents documents;
     private final Items items;
@@ -148,6 +151,8 @@ final class JsonExport {
         }
         Map<String, Object> fields = new LinkedHashMap<>(item.fields());
         fields.keySet().removeAll(Set.of("text", "value"));
+        // The store accepts neither null nor `"absent": false`, which tools write for a field that is not set.
+        fields.keySet().removeIf(field -> !isSet(item, field));
         if (item.path("text").isText()) {
             items.put(documents.place(), key, item.path("text").asText(), fields);
             return;
@@ -172,14 +177,14 @@ final class JsonExport {
                 return "the field '" + ValuePreview.printable(field) + "' is not known";
             }
         }
-        for (String field : new String[] {"key", "text", "value"}) {
+        for (String field : new String[] {"key", "text", "value", "content_type", "idempotency_key"}) {
             if (item.has(field)
                     && !item.path(field).isText()
                     && !item.path(field).isNull()) {
                 return "`" + field + "` must be a JSON string: put it in double quotes";
             }
         }
-        if (item.has("ttl") && !item.path("ttl").isNull()) {
+        if (isSet(item, "ttl")) {
             try {
                 Durations.parseMs("`ttl`", item.path("ttl").asText(), Limits.TTL_MS_MIN, Limits.TTL_MS_MAX);
             } catch (ApiException invalid) {
@@ -191,9 +196,41 @@ final class JsonExport {
             return "`op` must be put or delete";
         }
         boolean oneValue = item.path("text").isText() != item.path("value").isText();
-        return item.path("key").isText() && (oneValue || op.equals("delete"))
-                ? null
-                : "it needs `key`, and either `text` or `value` (base64)";
+        if (!item.path("key").isText() || (!oneValue && op.equals("put"))) {
+            return "it needs `key`, and either `text` or `value` (base64)";
+        }
+        boolean hasValue = !item.path("text").asText().isEmpty()
+                || !item.path("value").asText().isEmpty();
+        if (op.equals("delete") && (hasValue || isSet(item, "ttl") || isSet(item, "content_type"))) {
+            return "a delete takes no value, `ttl` or `content_type`";
+        }
+        return optionProblem(item);
+    }
+
+    /** Validates the optional fields as the store does, which would refuse the item only midway through the import. */
+    private static String optionProblem(JsonValue item) {
+        if (isSet(item, "content_type")
+                && !CONTENT_TYPE.matcher(item.path("content_type").asText()).matches()) {
+            return "`content_type` must have 1 to " + Limits.CONTENT_TYPE_BYTES_MAX + " printable ASCII characters";
+        }
+        int idBytes = item.path("idempotency_key").asText().getBytes(StandardCharsets.UTF_8).length;
+        if (isSet(item, "idempotency_key") && (idBytes == 0 || idBytes > Limits.IDEMPOTENCY_KEY_BYTES_MAX)) {
+            return "`idempotency_key` must have 1 to " + Limits.IDEMPOTENCY_KEY_BYTES_MAX + " bytes";
+        }
+        if (isSet(item, "revision") && item.path("revision").asLong() < 1) {
+            return "`revision` must be a whole number from 1, without quotes";
+        }
+        if (isSet(item, "absent") && !item.path("absent").asBoolean()) {
+            return "`absent` must be true or false, without quotes";
+        }
+        return isSet(item, "revision") && isSet(item, "absent") ? "`revision` and `absent` exclude each other" : null;
+    }
+
+    private static boolean isSet(JsonValue item, String field) {
+        JsonValue value = item.path(field);
+        return item.has(field)
+                && !value.isNull()
+                && !(field.equals("absent") && value.toString().equals("false"));
     }
 
     /**

@@ -18,20 +18,31 @@ import com.fasterxml.jackson.core.json.JsonReadFeature;
  * files.
  */
 final class JsonTree {
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_TRAILING_COMMA)
+            .build();
+
     private final JsonParser parser;
     private final Items items;
+    private int nodes;
 
     private JsonTree(JsonParser parser, Items items) {
         this.parser = parser;
         this.items = items;
     }
 
+    /** Whether the text begins with a brace, apart from blanks and JSON's comments. */
+    static boolean beginsObject(String text) throws IOException {
+        try (JsonParser parser = JSON.createParser(text)) {
+            return parser.nextToken() == JsonToken.START_OBJECT;
+        } catch (JsonProcessingException notJson) {
+            return false;
+        }
+    }
+
     /** Parses the text as a single JSON document. Returns empty if it contains none. */
     static Optional<Tree> read(String text, Items items) throws IOException {
-        JsonFactory json = JsonFactory.builder()
-                .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_TRAILING_COMMA)
-                .build();
-        try (JsonParser parser = json.createParser(text)) {
+        try (JsonParser parser = JSON.createParser(text)) {
             return new JsonTree(parser, items).document();
         }
     }
@@ -62,6 +73,10 @@ final class JsonTree {
 
     /** Parses the JSON object, array or scalar at the parser's current position into a tree. */
     private Tree node(int depth) throws IOException {
+        // The limit applies before the tree is complete: 16 MiB of JSON can have more nodes than the heap holds.
+        if (++nodes > Tree.NODES_MAX) {
+            throw Tree.tooLarge();
+        }
         int line = line();
         if (parser.hasToken(JsonToken.START_OBJECT)) {
             Tree.checkDepth(depth, line);

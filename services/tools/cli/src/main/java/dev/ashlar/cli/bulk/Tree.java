@@ -12,6 +12,9 @@ sealed interface Tree {
     /** Maximum nesting of mappings and sequences. */
     int DEPTH_MAX = 64;
 
+    /** Maximum number of scalars, mappings and sequences, with aliases expanded. */
+    int NODES_MAX = 500_000;
+
     /** The 1-based line of the YAML or JSON file on which this value begins. */
     int line();
 
@@ -31,6 +34,10 @@ sealed interface Tree {
                         "line " + nameLine + " repeats the name '" + name + "' in one mapping; join the two");
             }
         }
+    }
+
+    static IOException tooLarge() {
+        return new IOException("it expands to more than " + NODES_MAX + " nodes or 32 MiB; split it");
     }
 
     static void checkDepth(int depth, int line) throws IOException {

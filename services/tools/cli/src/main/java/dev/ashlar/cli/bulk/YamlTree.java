@@ -7,11 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.events.AliasEvent;
@@ -21,7 +23,6 @@ import org.yaml.snakeyaml.events.NodeEvent;
 import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.parser.Parser;
 import org.yaml.snakeyaml.parser.ParserImpl;
-import org.yaml.snakeyaml.reader.ReaderException;
 import org.yaml.snakeyaml.reader.StreamReader;
 
 /**
@@ -29,7 +30,7 @@ import org.yaml.snakeyaml.reader.StreamReader;
  * {@code 007} as text. Error messages give line numbers and never quote values, which may be secrets.
  */
 final class YamlTree {
-    /** Maximum input size, as in SnakeYAML's default. Parsing time grows with the square of a scalar's length. */
+    /** Maximum input size, as in SnakeYAML's default. */
     private static final int CHARS_MAX = 3 << 20;
 
     /**
@@ -43,6 +44,18 @@ final class YamlTree {
     private static final Pattern ODD_INDENTATION = Pattern.compile("\\p{Zs}");
     private static final Pattern ODD_SEPARATOR = Pattern.compile("(?m)^[- ]*+[\\w.-]++:\\xA0");
 
+    private static final String BACKSLASH_ADVICE =
+            "A backslash in double quotes begins an escape: write / without one, and \\\\ for a backslash";
+
+    /** Advice by the start of SnakeYAML's description of an error. */
+    private static final Map<String, String> ADVICE = Map.of(
+            "found character '\\t", "Replace the tab with spaces",
+            "found unknown escape character", BACKSLASH_ADVICE,
+            "expected escape sequence", BACKSLASH_ADVICE,
+            "could not find expected ':'", "A name ends with a colon and a blank",
+            "found unexpected end of stream", "A closing quote is missing",
+            "expected ',' or ", "Check the commas and brackets, and put a value with ? in quotes");
+
     private final Parser parser;
     private final Items items;
     /** Nodes by YAML anchor name. A node is added only once it is fully parsed, so aliases cannot form a cycle. */
@@ -51,7 +64,7 @@ final class YamlTree {
     private long mergedEntries;
 
     private YamlTree(String text, Items items) {
-        this.parser = new ParserImpl(new StreamReader(text), new LoaderOptions());
+        this.parser = new ParserImpl(new YamlText(text), new LoaderOptions());
         this.items = items;
     }
 
@@ -67,25 +80,36 @@ final class YamlTree {
             throw new IOException("line " + TextFile.lineAt(text, oddSpace.start())
                     + " has a non-breaking space after its colon; use an ordinary space");
         }
+        OptionalInt control =
+                text.codePoints().filter(c -> !StreamReader.isPrintable(c)).findFirst();
+        if (control.isPresent()) {
+            throw new IOException("line " + TextFile.lineAt(text, text.indexOf(control.getAsInt()))
+                    + " has the character U+" + String.format("%04X", control.getAsInt())
+                    + ", which YAML does not allow");
+        }
         try {
             return new YamlTree(text, items).onlyDocument();
         } catch (MarkedYAMLException invalid) {
-            String begun = invalid.getContextMark() == null
-                    ? ""
-                    : " (" + invalid.getContext() + " from line "
-                            + (invalid.getContextMark().getLine() + 1) + ")";
-            throw new IOException(
-                    "it is not valid YAML at line " + (invalid.getProblemMark().getLine() + 1) + ", column "
-                            + (invalid.getProblemMark().getColumn() + 1) + ": " + invalid.getProblem() + begun,
-                    invalid);
-        } catch (ReaderException control) {
-            throw new IOException(
-                    "line " + TextFile.lineAt(text, text.indexOf(control.getCodePoint())) + " has the character U+"
-                            + String.format("%04X", control.getCodePoint()) + ", which YAML does not allow",
-                    control);
+            throw new IOException(message(invalid), invalid);
         } catch (YAMLException | IllegalArgumentException invalid) {
-            throw new IOException("it is not valid YAML: " + invalid.getMessage(), invalid);
+            throw new IOException("it cannot be read as YAML 1.1. Check its backslashes, tags and directives", invalid);
         }
+    }
+
+    /** Describes a syntax error in our own words, since SnakeYAML's can quote the input. */
+    private static String message(MarkedYAMLException invalid) {
+        Mark at = invalid.getProblemMark();
+        String begun = invalid.getContextMark() == null
+                ? ""
+                : " (" + invalid.getContext() + " from line "
+                        + (invalid.getContextMark().getLine() + 1) + ")";
+        String advice = ADVICE.entrySet().stream()
+                .filter(known -> invalid.getProblem().startsWith(known.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse("Check the indentation there, and put a value with punctuation in quotes");
+        return "it cannot be read as YAML 1.1 at line " + (at.getLine() + 1) + ", column " + (at.getColumn() + 1)
+                + begun + ". " + advice;
     }
 
     private Optional<Tree> onlyDocument() throws IOException {

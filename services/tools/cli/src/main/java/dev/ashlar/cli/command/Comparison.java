@@ -80,7 +80,7 @@ final class Comparison {
                     Value cluster = Value.of(
                             Base64.getDecoder().decode(item.path("value").asText()),
                             item.path("content_type").asText(),
-                            item.has("expires_in_ms"));
+                            KeyPages.expiresInMs(item).isPresent());
                     listener.accept(named ? change(cluster, input) : Change.ONLY_IN_CLUSTER, key, cluster, input);
                 }
             }

@@ -73,6 +73,8 @@ public final class CompletionCommand implements Command {
             # Other clients choose the keys, so each is quoted before it enters the command line.
             while IFS= read -r i; do
               printf -v i %q "${i#"$before"}"
+              # Bash 3.2, which macOS has, does not quote a leading tilde.
+              case "$i" in "~"*) i="\\\\$i" ;; esac
               COMPREPLY+=("$i")
             done < <(ashlar completion --names "$names" --timeout 2 $(printf %s "$cluster") -- "$word" 2>/dev/null)
             case "${COMPREPLY[*]-}" in */) type compopt >/dev/null 2>&1 && compopt -o nospace 2>/dev/null ;; esac

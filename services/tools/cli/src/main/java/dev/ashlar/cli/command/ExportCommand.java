@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
@@ -98,12 +99,12 @@ public final class ExportCommand implements Command {
         long count = 0;
         for (JsonValue items = pages.next(); items.size() > 0; items = pages.next()) {
             for (JsonValue item : items) {
-                String end = item.has("lease_expires_in_ms") ? "lease_expires_in_ms" : "expires_in_ms";
+                OptionalLong leftMs = KeyPages.expiresInMs(item);
                 out.println(line(
                         item.path("key").asText(),
                         Base64.getDecoder().decode(item.path("value").asText()),
                         item.path("content_type").asText(null),
-                        item.has(end) ? Math.max(1, item.path(end).asLong()) : 0));
+                        leftMs.isPresent() ? Math.max(1, leftMs.getAsLong()) : 0));
                 count++;
             }
             started = true;

@@ -34,8 +34,8 @@ import dev.ashlar.common.syntax.Syntax;
 public final class ImportCommand implements Command {
     private final Comparison comparison = new Comparison();
     /**
-     * Input keys that need no write: those that already have the imported value and content type, with no TTL in the
-     * cluster or the input. An import with {@code --prune} skips them, so that watchers get no event. In a dry run with
+     * Input keys that need no write: those that already have the imported value and content type, with no TTL or lease in
+     * the cluster or the input. An import with {@code --prune} skips them, so that watchers get no event. In a dry run with
      * {@code --if-absent}, every input key that already exists counts as unchanged.
      */
     private final Set<String> unchanged = new HashSet<>();
@@ -145,6 +145,11 @@ public final class ImportCommand implements Command {
     /** Validates the whole input, before any request is sent. */
     private void validate(ImportSource source, boolean allowsEmpty) throws IOException, InterruptedException {
         Items items = source.read(item -> {
+            if (ifAbsent && item.fields().containsKey("revision")) {
+                throw new CliException(
+                        ExitCode.REFUSED,
+                        item.place() + " has a `revision`, which excludes --if-absent; nothing was written");
+            }
             if (prune || dryRun) {
                 comparison.add(item);
                 prefixedTwice += item.key().startsWith(prefix, prefix.length()) ? 1 : 0;

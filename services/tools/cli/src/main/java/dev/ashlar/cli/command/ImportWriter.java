@@ -87,8 +87,11 @@ final class ImportWriter {
         }
     }
 
-    /** Describes the progress of an import whose last request has an unknown outcome, for the error message. */
+    /** Describes the progress of an import whose last request failed as a whole, for the error message. */
     String interrupted() {
+        if (!sender.mayHaveApplied()) {
+            return progress();
+        }
         return Counted.of(written, "key") + (written == 1 ? " was" : " were") + " written for certain"
                 + (written == 0 ? "" : ", to " + lastPlace) + ", and later ones may have been. Run the import again.";
     }

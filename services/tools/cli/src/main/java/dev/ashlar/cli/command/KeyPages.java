@@ -2,6 +2,7 @@ package dev.ashlar.cli.command;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
@@ -21,6 +22,12 @@ final class KeyPages {
         this.stores = stores;
         this.query = new LinkedHashMap<>(query);
         this.left = limit == null ? Long.MAX_VALUE : limit;
+    }
+
+    /** The milliseconds until a listed key expires by its TTL or its lease; empty if it has neither. */
+    static OptionalLong expiresInMs(JsonValue item) {
+        String field = item.has("lease_expires_in_ms") ? "lease_expires_in_ms" : "expires_in_ms";
+        return item.has(field) ? OptionalLong.of(item.path(field).asLong()) : OptionalLong.empty();
     }
 
     /** Whether the listing left out keys that the HTTP API cannot return, such as binary keys from etcd clients. */

@@ -6,6 +6,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
@@ -34,7 +35,7 @@ public final class LsCommand implements Command {
                 .option("--to", "KEY", "Stop before this key.")
                 .flag("--reverse", "From the last key to the first.")
                 .flag("--keys-only", "Only keys, one per line.")
-                .flag("--ttl", "Also show the remaining TTL.")
+                .flag("--ttl", "Also show the remaining TTL of each key, or of its lease.")
                 .option("--contains", "TEXT", "Only keys that contain this text; scans every key below PREFIX.")
                 .option("--value", "TEXT", "Only keys whose value contains this text; reads every value below PREFIX.")
                 .flag(
@@ -163,11 +164,8 @@ public final class LsCommand implements Command {
                 row.add(ValuePreview.printable(item.path("key").asText()));
                 row.add(item.path("revision").asText());
                 if (ttl) {
-                    row.add(
-                            item.has("expires_in_ms")
-                                    ? Arguments.seconds(
-                                            item.path("expires_in_ms").asLong())
-                                    : "-");
+                    OptionalLong leftMs = KeyPages.expiresInMs(item);
+                    row.add(leftMs.isPresent() ? Arguments.seconds(leftMs.getAsLong()) : "-");
                 }
                 row.add(Integer.toString(value.length));
                 row.add(ValuePreview.of(value));
