@@ -139,12 +139,11 @@ SEED ?= 25
 test-contract: build
 	@services/tests/acceptance/src/contract/run --examples $(EXAMPLES) --seed $(SEED)
 
-# The Quarkus example, built against the installed client. NATIVE_EXAMPLE=1 makes it a native executable (GRAALVM_HOME).
-test-example: TESTS = QuarkusExampleTest
+# The examples of docs/clients.md, which the tests build. NATIVE_EXAMPLE=1 makes that for Quarkus a native executable (GRAALVM_HOME).
+# TESTS=QuarkusDevModeTest runs the extension in dev mode.
+test-example: TESTS = QuarkusExampleTest,GoExampleTest
 test-example: $(PROGRAMS) install-client
 	$(CLEAR_REPORTS)
-	env -u ASHLAR_ENDPOINT $(MVN) -q -f docs/examples/quarkus -Dquarkus.analytics.disabled package \
-	  $(if $(NATIVE_EXAMPLE),-Dquarkus.native.enabled -Dquarkus.native.additional-build-args-append=-Ob)
 	$(call tagged,example,$(ON_NATIVE) $(if $(NATIVE_EXAMPLE),-Dashlar.example.native=true))
 
 test-etcd: $(PROGRAMS)

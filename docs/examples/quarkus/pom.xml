@@ -27,7 +27,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.ashlar</groupId>
-      <artifactId>ashlar-client</artifactId>
+      <artifactId>ashlar-quarkus</artifactId>
       <version>0.7.0</version>
     </dependency>
     <dependency>
@@ -38,6 +38,10 @@
       <groupId>io.quarkus</groupId>
       <artifactId>quarkus-smallrye-health</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.quarkus</groupId>
+      <artifactId>quarkus-micrometer-registry-prometheus</artifactId>
+    </dependency>
   </dependencies>
 
   <build>
@@ -46,6 +50,7 @@
         <groupId>io.quarkus</groupId>
         <artifactId>quarkus-maven-plugin</artifactId>
         <version>${quarkus.version}</version>
+        <extensions>true</extensions>
         <executions>
           <execution>
             <goals>

@@ -1,35 +1,40 @@
 package shop;
 
 import java.time.Duration;
-import jakarta.annotation.PreDestroy;
+import java.util.Set;
+import jakarta.inject.Inject;
 import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
 
+import io.quarkus.runtime.Startup;
 import io.quarkus.scheduler.Scheduled;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 import dev.ashlar.client.AshlarClient;
 import dev.ashlar.client.Election;
+import dev.ashlar.client.HeldLock;
 import dev.ashlar.client.WriteOptions;
+import dev.ashlar.quarkus.NotLeader;
 
-/** A job that runs on one pod. A pod that has lost the leadership cannot write, even if it has not noticed that yet. */
+import static io.quarkus.scheduler.Scheduled.ConcurrentExecution.SKIP;
+
 @Singleton
 public class Report {
-    private final AshlarClient ashlar = AshlarConfig.client();
-    private final String pod = System.getenv().getOrDefault("HOSTNAME", "localhost");
-    private final Election election = ashlar.election("{report}leader", pod, Duration.ofSeconds(6));
+    @Inject AshlarClient ashlar;
+    @Inject Election election;
+    @ConfigProperty(name = "shop.greeting") Provider<String> greeting; // A Provider reads the current value.
+    @ConfigProperty(name = "HOSTNAME", defaultValue = "localhost") String pod;
+    volatile Set<String> members = Set.of();
 
-    @ConfigProperty(name = "shop.greeting")
-    Provider<String> greeting; // A Provider reads the current value each time.
-
-    @Scheduled(every = "1s", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
-    void write() {
-        String text = greeting.get() + " from " + pod;
-        election.leadership().ifPresent(term -> ashlar.put("{report}last", text, WriteOptions.NONE.holding(term)));
+    @Startup
+    void join() {
+        ashlar.register("members/" + pod, pod + ":7080", Duration.ofSeconds(6));
+        ashlar.cache("members/", view -> members = view.keySet());
     }
 
-    @PreDestroy
-    void stop() {
-        ashlar.close(); // Hands the leadership over at once.
+    @Scheduled(every = "1s", skipExecutionIf = NotLeader.class, concurrentExecution = SKIP)
+    void write() {
+        HeldLock term = election.leadership().orElseThrow(); // The cluster refuses the writes of a lost term.
+        ashlar.put("{report}last", greeting.get() + " from " + pod + " to " + members, WriteOptions.NONE.holding(term));
     }
 }

@@ -45,7 +45,7 @@ public record Secrets(Path directory, Map<String, String> tokens) {
     }
 
     /** Directory with the cluster's authority and certificate. */
-    Path certs() {
+    public Path certs() {
         return directory.resolve("certs");
     }
 
@@ -71,7 +71,7 @@ public record Secrets(Path directory, Map<String, String> tokens) {
     }
 
     /** Settings with tokens, TLS, and the certificates of clients as logins. Makes the authorities. */
-    Settings withCertificates() throws Exception {
+    public Settings withCertificates() throws Exception {
         return withCertificates(true);
     }
 
