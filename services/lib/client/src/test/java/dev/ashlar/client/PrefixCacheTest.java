@@ -146,6 +146,6 @@ class PrefixCacheTest {
     /** The responses to a watch, a list and its index. */
     private void serves(String events, String key) {
         String page = "{\"items\":[{\"key\":\"" + key + "\",\"revision\":1}],\"cursor\":null}";
-        store.cuts(events, LONG).answers(200, page).answers(200, page);
+        store.streams(events).answers(200, page).answers(200, page);
     }
 }

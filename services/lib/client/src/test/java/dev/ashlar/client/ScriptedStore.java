@@ -36,6 +36,7 @@ public final class ScriptedStore implements AutoCloseable {
 
     private static final Answer BROKEN = new Answer(0, "");
     private static final String CUT = "cut";
+    private static final String STREAM = "stream";
 
     final List<Asked> asked = new CopyOnWriteArrayList<>();
     final List<Asked> askedForCluster = new CopyOnWriteArrayList<>();
@@ -101,6 +102,11 @@ public final class ScriptedStore implements AutoCloseable {
         return answers(200, begin, CUT, silence.toString());
     }
 
+    /** Sends events, and then a heartbeat each second. */
+    ScriptedStore streams(String events) {
+        return answers(200, events, STREAM);
+    }
+
     /** How long it takes for every answer from now on. */
     void hesitates(Duration time) {
         pause = time;
@@ -150,6 +156,13 @@ public final class ScriptedStore implements AutoCloseable {
         Answer next = answerTo(request);
         if (next == BROKEN) {
             exchange.close();
+        } else if (List.of(next.headers).equals(List.of(STREAM))) {
+            exchange.sendResponseHeaders(next.status, 0);
+            for (String text = next.body; !Thread.currentThread().isInterrupted(); text = ":\n\n") {
+                exchange.getResponseBody().write(text.getBytes(StandardCharsets.UTF_8));
+                exchange.getResponseBody().flush();
+                sleep(Duration.ofSeconds(1));
+            }
         } else if (next.headers.length == 2 && next.headers[0].equals(CUT)) {
             byte[] begin = next.body.getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(next.status, begin.length + 1);
