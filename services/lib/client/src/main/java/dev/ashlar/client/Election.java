@@ -145,7 +145,9 @@ public final class Election implements AutoCloseable {
             TimeUnit.NANOSECONDS.sleep(previous.left().toNanos());
         }
         try {
-            previous.release();
+            if (previous.release()) {
+                supervisor.succeeded();
+            }
         } catch (AshlarException failed) {
             if (mayPassLater(failed.status())) {
                 throw failed;

@@ -97,6 +97,10 @@ abstract class Hold {
         return left().compareTo(Duration.ZERO) > 0;
     }
 
+    final Duration deadline() {
+        return deadline;
+    }
+
     private long msToDeadline() {
         return left().minus(ttl).plus(deadline).toMillis();
     }

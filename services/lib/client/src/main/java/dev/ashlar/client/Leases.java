@@ -145,7 +145,7 @@ public final class Leases {
 
         @Override
         boolean isIntact() {
-            return mayBeAttached(id, key, revision, ttl().dividedBy(3));
+            return mayBeAttached(id, key, revision, deadline().dividedBy(3));
         }
     }
 

@@ -48,14 +48,14 @@ final class AshlarConfigSource implements ConfigSource {
                     .failure()
                     .map(Throwable::getMessage)
                     .orElse("no store has responded within " + config.timeout().toMillis() + " ms");
-            String problem =
-                    "The configuration below '" + source.prefix + "' has not loaded from Ashlar (" + reason + ").";
+            String problem = "The configuration below '" + source.prefix + "' has not loaded "
+                    + (source.cache.isLoaded() ? "completely " : "") + "from Ashlar (" + reason + ").";
             if (config.required()) {
                 throw new ConfigurationException(problem + " The application does not start. Check the stores and"
                         + " quarkus.ashlar.*, or permit the defaults by quarkus.ashlar.config.required=false.");
             }
             Logger.getLogger(AshlarConfigSource.class)
-                    .warn(problem + " The application starts with its defaults, and keeps trying.");
+                    .warn(problem + " The application starts with its defaults for what is missing, and keeps trying.");
         }
         synchronized (source) {
             source.announced = source.properties;
