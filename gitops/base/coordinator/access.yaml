@@ -1,4 +1,4 @@
-# Only environments/automatic gives the coordinators a role and a token.
+# Only components/automatic gives the coordinators a role and a token.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -20,7 +20,8 @@ configMapGenerator:
     options:
       annotations: {config.kubernetes.io/local-config: 'true'}
 components:
-  - ../../environments/automatic
+  - ../../components/automatic/controller
+  - ../../components/automatic/metrics
   - ../../components/backup
   - ../../components/backup/continuous
   - ../../components/restore
@@ -28,6 +29,7 @@ components:
   - ../../components/auth
   - ../../components/etcd
 patches:
+  - path: rollout.yaml
   - path: zones.yaml
   - target: {name: archiver|store-archiver|restore|recover|store-recover}
     patch: '{kind: Any, metadata: {name: any, annotations: {ashlar.dev/omit: unused}}}'

@@ -3,10 +3,8 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
   - ../../../overlays/rolling/coordinator
-  - access.yaml
-  - network.yaml
-patches:
-  - path: automatic.yaml
+components:
+  - ../../../components/automatic/controller
 replacements:
   - source: {kind: StatefulSet, name: coordinator, fieldPath: metadata.namespace}
     targets: # "no namespace" is the first selector before kustomize 5.8, and the second from then on

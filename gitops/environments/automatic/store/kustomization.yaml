@@ -4,7 +4,8 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
   - ../../../overlays/rolling/store
-  - network.yaml
+components:
+  - ../../../components/automatic/metrics
 patches:
   - path: automatic.yaml
 replacements:

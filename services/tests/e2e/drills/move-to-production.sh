@@ -12,7 +12,7 @@ before=$(claims) overlay=gitops/overlays/production
 load_start move
 (cd "$(deployed)" && REPO_URL=$GIT_URL TAG=$built_version gitops/production/make-overlay "$overlay" "$REGISTRY")
 sed -i "/ashlar.store,/s|newTag: '.*'|newTag: '$(current_version store)'|" "$(deployed)/$overlay/kustomization.yaml"
-sed -i "s|soak: 60s|soak: $drill_soak|" "$(deployed)/$overlay/settings.yaml"
+sed -i "s|soak: 60s|soak: $drill_soak\n    ashlar.dev/rollout-thresholds: $drill_thresholds|" "$(deployed)/$overlay/settings.yaml"
 push "The production overlay"
 ka delete applications.argoproj.io ashlar coordinator store > /dev/null
 ka delete appprojects.argoproj.io ashlar-root > /dev/null

@@ -33,7 +33,7 @@ kind_up() {
 # kind checks each new connection of a pod with a NetworkPolicy in user space, which can stall for a minute (kind#4222).
 without_policies() {
   local file
-  for file in "$(deployed)"/gitops/{base,environments/automatic}/*/network.yaml; do echo '# No NetworkPolicy on kind.' > "$file"; done
+  for file in "$(deployed)"/gitops/{base,components/automatic}/*/network.yaml; do echo '# No NetworkPolicy on kind.' > "$file"; done
   sed -i '/^# Nobody reaches the Job/,$d' "$(deployed)/gitops/components/backup/backup.yaml"
 }
 
