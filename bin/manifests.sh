@@ -68,22 +68,39 @@ yaml_entry() { # FILE LIST PATTERN
     END { close_entry(); if (found == 1) print range }' "$1"
 }
 
-# Adds the first entry to the `components` of a kustomization.
-list_component() { # FILE ENTRY
-  yaml_changed=$(ENTRY=$2 LC_ALL=C awk '
+# Adds the first entry to the `components` of a kustomization, or to another LIST.
+list_component() { # FILE ENTRY [LIST]
+  yaml_changed=$(ENTRY=$2 LIST=${3:-components} LC_ALL=C awk '
     function add(text) { print text (/\r$/ ? "\r" : ""); done = 1; pending = 0 }
-    BEGIN { entry = ENVIRON["ENTRY"] }
+    BEGIN { entry = ENVIRON["ENTRY"]; key = ENVIRON["LIST"] ":" }
     pending && /^[ \t]*-/ { match($0, /^[ \t]*/); add(substr($0, 1, RLENGTH) "- " entry) }
     pending && /^[A-Za-z]/ { add("  - " entry) }
-    !done && match($0, /^components:[ \t]*\[/) { $0 = substr($0, 1, RLENGTH) entry ", " substr($0, RLENGTH + 1); done = 1 }
-    !done && /^components:/ { pending = 1 }
+    !done && match($0, "^" key "[ \t]*[[]") { $0 = substr($0, 1, RLENGTH) entry ", " substr($0, RLENGTH + 1); done = 1 }
+    !done && index($0, key) == 1 { pending = 1 }
     { print }
-    END { if (!done) { if (!pending) add("components:"); add("  - " entry) } }' "$1") && printf '%s\n' "$yaml_changed" > "$1"
+    END { if (!done) { if (!pending) add(key); add("  - " entry) } }' "$1") && printf '%s\n' "$yaml_changed" > "$1"
 }
 
 unlist_component() { # FILE PATTERN
   yaml_changed=$(yaml_scan "$1" - "$2" @gone@ |
     LC_ALL=C sed -E "/^[[:space:]]*-[[:space:]]*[\"']?@gone@/d; s/[\"']?@gone@[\"']?(, ?)?//g") && printf '%s\n' "$yaml_changed" > "$1"
+}
+
+# Keeps the copy of a production overlay from rendering the Secrets of its original, wherever they are declared. A
+# transformer runs after the patches, which would fail without their targets.
+exclude_inherited_secrets() { # FOLDER NAMESPACE
+  cat > "$1/own-secrets.yaml" << END
+# This folder began as a copy. With the original's Secrets, it would accept that cluster's tokens and write to its bucket.
+# So a Secret, SealedSecret or ExternalSecret is rendered only with the annotation ashlar.dev/secret-of: $2
+apiVersion: builtin
+kind: PatchTransformer
+metadata:
+  name: own-secrets
+target: {kind: .*Secret, annotationSelector: 'ashlar.dev/secret-of!=$2'}
+patch: '{\$patch: delete, kind: Any, metadata: {name: any}}'
+END
+  [ -n "$(yaml_values "$1/kustomization.yaml" - '^own-secrets[.]yaml$')" ] ||
+    list_component "$1/kustomization.yaml" own-secrets.yaml transformers
 }
 
 # The folder of the same service that an overlay builds on, as a path from the repository's root.

@@ -40,6 +40,8 @@ spec:
         rules:
           - action: FailJob
             onExitCodes: {containerName: backup, operator: In, values: [4]}
+          - action: Ignore # an eviction is no failure
+            onPodConditions: [{type: DisruptionTarget, status: 'True'}]
       template:
         metadata:
           labels:

@@ -10,6 +10,8 @@ spec:
     rules:
       - action: FailJob
         onExitCodes: {containerName: recover, operator: In, values: [2, 3]}
+      - action: Ignore # an eviction is no failure
+        onPodConditions: [{type: DisruptionTarget, status: 'True'}]
   template:
     metadata:
       labels:

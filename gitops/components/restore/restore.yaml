@@ -13,6 +13,8 @@ spec:
     rules:
       - action: FailJob
         onExitCodes: {containerName: restore, operator: In, values: [2, 3]}
+      - action: Ignore # an eviction is no failure
+        onPodConditions: [{type: DisruptionTarget, status: 'True'}]
   template:
     metadata:
       labels:

@@ -156,6 +156,8 @@ spec:
         rules:
           - action: FailJob
             onExitCodes: {containerName: backup, operator: In, values: [4]}
+          - action: Ignore
+            onPodConditions: [{type: DisruptionTarget, status: 'True'}]
       template:
         {{- include "ashlar.jobPod" (list . "backup") | nindent 8 }}
 {{- end }}
@@ -176,6 +178,8 @@ spec:
     rules:
       - action: FailJob
         onExitCodes: {containerName: restore, operator: In, values: [2, 3]}
+      - action: Ignore
+        onPodConditions: [{type: DisruptionTarget, status: 'True'}]
   template:
     {{- include "ashlar.jobPod" (list . "restore") | nindent 4 }}
 {{- end }}

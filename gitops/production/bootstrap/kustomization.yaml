@@ -16,6 +16,19 @@ patches:
   # Otherwise every commit would replace a running restore Job.
   - target: {kind: Application}
     patch: '[{"op": "add", "path": "/spec/syncPolicy/syncOptions/-", "value": "ApplyOutOfSyncOnly=true"}]'
+  # Otherwise self-heal would replace a Job again and again whose image a policy points at a mirror. A new image in git
+  # still replaces the Job, by its variable ASHLAR_VERSION.
+  - target: {kind: Application}
+    patch: |
+      - op: add
+        path: /spec/ignoreDifferences/-
+        value:
+          group: batch
+          kind: Job
+          jqPathExpressions:
+            - >-
+              select(any(.spec.template.spec.containers[].env[]?; .name == "ASHLAR_VERSION")) |
+              .spec.template.spec | (.containers[], .initContainers[]?) | .image
 replacements:
   - source: {kind: ConfigMap, name: application, fieldPath: data.namespace}
     targets:

@@ -18,6 +18,14 @@ target: {annotationSelector: ashlar.dev/log-reserve}
 patch: |
   - {op: remove, path: /metadata/annotations/ashlar.dev~1log-reserve}
 ---
+apiVersion: builtin
+kind: PatchTransformer
+metadata:
+  name: forget-recover
+target: {annotationSelector: ashlar.dev/recover}
+patch: |
+  - {op: remove, path: /metadata/annotations/ashlar.dev~1recover}
+---
 # overlays/stopped/store/replicas.yaml has the reason for the gate.
 apiVersion: builtin
 kind: PatchTransformer

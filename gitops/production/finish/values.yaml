@@ -9,6 +9,13 @@ replacements:
       - select: {kind: StatefulSet, name: store}
         fieldPaths: ['spec.template.spec.containers.[name=store].env.[name=ASHLAR_VERSION].value']
         options: {create: true}
+      # Argo CD ignores the images of these Jobs: ../bootstrap.
+      - select: {kind: Job, name: restore}
+        fieldPaths: ['spec.template.spec.containers.[name=restore].env.[name=ASHLAR_VERSION].value']
+        options: {create: true}
+      - select: {kind: Job, annotationSelector: ashlar.dev/recover}
+        fieldPaths: ['spec.template.spec.containers.[name=recover].env.[name=ASHLAR_VERSION].value']
+        options: {create: true}
   - source: {kind: StatefulSet, name: coordinator, fieldPath: 'spec.template.spec.containers.[name=coordinator].image'}
     targets:
       - select: {kind: StatefulSet, name: coordinator}

@@ -13,13 +13,15 @@ patches:
         annotations:
           # A Job cannot be changed. The Job that replaces it finds the file, and only verifies it.
           argocd.argoproj.io/sync-options: Replace=true,Force=true
+          ashlar.dev/recover: wanted # for ../finish, which cannot know the Job's name
       spec:
         template:
           spec:
             containers:
               - name: recover
                 args: [recover, --job, --at=TIME, --timeline=NAME, --exclude-keyspaces=NAMES, FILE]
-  # The name has every parameter, so that a changed request never finds the file of an earlier one.
+  # The name has every parameter, so that a changed request never finds the file of an earlier one. It replaces any
+  # restoreFrom of the overlay.
   - patch: |
       apiVersion: v1
       kind: ConfigMap

@@ -15,7 +15,7 @@ spec:
   commonName: Ashlar authority
   secretName: ashlar-authority
   duration: 87600h
-  privateKey: {algorithm: ECDSA, size: 256}
+  privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Never} # clients trust this key
   issuerRef: {kind: Issuer, name: ashlar-self-signed}
 ---
 apiVersion: cert-manager.io/v1

@@ -1,5 +1,6 @@
 package dev.ashlar.acceptance.commits;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -96,10 +97,47 @@ class BesideTest {
         }
     }
 
+    /** Regression: an ExternalSecret gave the copy the first cluster's tokens, and its key for the bucket. */
+    @Test
+    void noCopyRendersASecretOfItsOriginalButEachCanDeclareItsOwn() throws Exception {
+        Files.writeString(user.file("sites/kv/secrets.yaml"), """
+                {apiVersion: v1, kind: Secret, metadata: {name: ashlar-tls}}
+                ---
+                {apiVersion: bitnami.com/v1alpha1, kind: SealedSecret, metadata: {name: ashlar-auth}}
+                ---
+                {apiVersion: external-secrets.io/v1, kind: ExternalSecret, metadata: {name: ashlar-s3}}
+                """);
+        user.replace("sites/kv/kustomization.yaml", "resources:\n", "resources:\n  - secrets.yaml\n");
+        user.append("sites/kv/kustomization.yaml", "secretGenerator: [{name: ashlar-pull, literals: [a=b]}]\n");
+        user.append(
+                "sites/kv/settings.yaml",
+                "---\n{apiVersion: v1, kind: Secret, metadata: {name: ashlar-tls}, type: a}\n");
+
+        user.run(BESIDE + "sites/kv copy && OVERLAY=sites/kv bin/cluster staging");
+        user.replace(
+                "sites/staging/secrets.yaml",
+                "ashlar-s3}",
+                "ashlar-s3, annotations: {ashlar.dev/secret-of: ashlar-staging}}");
+        user.run(BESIDE + "sites/staging second");
+        user.replace("sites/copy/kustomization.yaml", "  - ../../gitops/production/beside\n", "");
+
+        assertThat(secrets("sites/kv")).hasSize(4);
+        assertThat(secrets("sites/copy")).isEmpty();
+        assertThat(secrets("sites/staging")).containsExactly("ExternalSecret/ashlar-s3");
+        assertThat(secrets("sites/second")).isEmpty();
+    }
+
+    private List<String> secrets(String overlay) throws Exception {
+        return user.render(overlay).objects().stream()
+                .map(Rendering::id)
+                .filter(id -> id.contains("Secret/"))
+                .toList();
+    }
+
     @Test
     void aTimeIsRecoveredBeforeTheRestoreBegins() throws Exception {
-        user.run(BESIDE + "sites/kv past " + TIME);
-        user.append("sites/past/parameters.env", "recoverTimeline=4b9f3f0e-1\nrecoverDisk=20Gi\n");
+        user.run(BESIDE + "sites/kv past " + TIME + " 4b9f3f0e-1");
+        user.append("sites/past/parameters.env", "recoverDisk=20Gi\n");
 
         Rendering copy = user.render("sites/past");
 
@@ -150,11 +188,12 @@ class BesideTest {
         assertThat(refusal("plain sites")).contains("exists already");
         assertThat(refusal("sites/kv copy 2027-01-31T14:05:09")).contains("with its zone");
         assertThat(refusal("sites/kv copy ''")).contains("is not a time");
+        assertThat(refusal("sites/kv copy latest 'a b'")).contains("is not a timeline");
         assertThat(refusal("plain copy")).contains("no component s3");
         assertThat(refusal("plain copy latest")).contains("no component archiver");
         assertThat(refusal("bin copy")).contains("no production overlay");
         assertThat(refusal("gitops/overlays/production copy")).contains("not filled in");
-        assertThat(user.run("! " + BESIDE + "sites/kv")).contains("FOLDER NAME [TIME]");
+        assertThat(user.run("! " + BESIDE + "sites/kv")).contains("FOLDER NAME [TIME [TIMELINE]]");
         assertThat(user.git("status", "--porcelain")).isEmpty();
 
         user.replace("sites/kv/kustomization.yaml", "production/base", "production/base?ref=v0.5.0");

@@ -74,7 +74,7 @@ class ExampleOverlayCommandsTest {
         run("bin/cluster staging && OVERLAY= bin/cluster older");
 
         assertThat(user.run("cd gitops/overlays/staging && echo *"))
-                .isEqualTo("bootstrap kustomization.yaml parameters.env pods.yaml settings.yaml");
+                .isEqualTo("bootstrap kustomization.yaml own-secrets.yaml parameters.env pods.yaml settings.yaml");
         assertThat(user.running("gitops/overlays/staging", STORES)).isEqualTo(Programs.VERSION + " x3 partition 0");
         assertThat(user.run("cd clusters/older/overlays && echo */*").split(" "))
                 .contains("rolling/store", "partitioned/store", "recovery/store")

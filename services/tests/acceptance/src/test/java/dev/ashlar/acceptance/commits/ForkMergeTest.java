@@ -175,6 +175,8 @@ class ForkMergeTest {
         objects.addAll(fork.render(folder + "/coordinator").objects());
         for (JsonNode object : objects) {
             object.findParents("enableServiceLinks").forEach(pod -> ((ObjectNode) pod).remove("enableServiceLinks"));
+            object.findValues("podFailurePolicy").forEach(policy -> ((ArrayNode) policy.path("rules"))
+                    .removeIf(rule -> rule.findValuesAsText("type").equals(List.of("DisruptionTarget"))));
             if (object.path("kind").asText().equals("StatefulSet")) {
                 ObjectNode pod = object.withObject("/spec/template/spec");
                 if (object.at("/spec/replicas").asInt() == 0

@@ -143,6 +143,8 @@ class ProductionTest {
                     .map(JsonNode::asText)
                     .contains("*.store-headless.kv.svc.example.org", "coordinator.kv", "*.kv.svc")
                     .noneMatch(name -> name.contains("ashlar"));
+            assertThat(cluster.only("Certificate/ashlar-authority").findValuesAsText("rotationPolicy"))
+                    .containsExactly("Never");
             assertThat(cluster.only("PrometheusRule").findValuesAsText("release"))
                     .containsExactly("mine");
             assertThat(cluster.only("NetworkPolicy/monitoring").toString()).contains("\"metrics\"");
@@ -223,6 +225,45 @@ class ProductionTest {
                 esac
                 """.formatted(jobs, condition, line));
         return SELECT + "WAIT=1 KUBECTL='bash " + kubectl + "' bin/rollout verify-backup";
+    }
+
+    /** Regression: a drain counted against the Job's attempts. */
+    @Test
+    void anEvictionIsNoFailureOfAnyJob() throws Exception {
+        user.append(FOLDER + "/parameters.env", "recoverAt=latest\nrecoverId=1\n");
+
+        Rendering cluster = with(List.of("production/restore", "production/recover"));
+
+        for (String id : List.of("CronJob/backup", "Job/restore", "Job/recover-1")) {
+            assertThat(cluster.only(id).findValue("podFailurePolicy").toString())
+                    .contains(
+                            "{\"action\":\"Ignore\",\"onPodConditions\":[{\"status\":\"True\",\"type\":\"DisruptionTarget\"}]}");
+        }
+    }
+
+    /** Regression: self-heal replaced a running Job whose image a policy had rewritten. */
+    @Test
+    void argoCdComparesTheImageOfAJobByItsVariable() throws Exception {
+        user.append(FOLDER + "/parameters.env", "recoverAt=latest\nrecoverId=1\n");
+
+        Rendering cluster = with(List.of("production/restore", "production/recover"));
+
+        for (String id : List.of("Job/restore", "Job/recover-1")) {
+            assertThat(variables(cluster.only(id)))
+                    .containsEntry("ASHLAR_VERSION", "images.example:5000/you/ashlar/store:1.10");
+        }
+        assertThat(user.render(FOLDER + "/bootstrap").only("Application").at("/spec/ignoreDifferences/1"))
+                .asString()
+                .contains("\"Job\"", "ASHLAR_VERSION", ".image");
+    }
+
+    @Test
+    void theBaseNeedsNoFolderOfTheEnvironments() throws Exception {
+        Rendering cluster = user.render(FOLDER);
+
+        user.run("cd gitops && rm -r environments apps overlays/*/store overlays/*/coordinator");
+
+        assertThat(user.render(FOLDER)).isEqualTo(cluster);
     }
 
     /** Regression: a label on all objects made the runbook delete the backups with the data. */

@@ -228,6 +228,7 @@ class OverlaysTest {
         // Environments and overlays/current name the first five; the others add nothing.
         named.addAll(
                 List.of("auth", "auth/prepare", "backup", "restore", "zone-spread", "gate", "open", "main-container"));
+        named.addAll(List.of("automatic/controller", "automatic/metrics")); // the environment automatic names them
 
         try (Stream<Path> files = Files.walk(components)) {
             assertThat(files.filter(file -> file.endsWith("kustomization.yaml"))
