@@ -1,6 +1,9 @@
 package dev.ashlar.common;
 
-/** Every limit of the product, in one place. Units stand last in the names. */
+/**
+ * Every limit of the product, in one place. A name ends with its unit. An error code in a comment is the one that a
+ * request gets when it exceeds the limit.
+ */
 public final class Limits {
     /** A key, in bytes of UTF-8 after percent-decoding. Beyond it: {@code key_too_long}. */
     public static final int KEY_BYTES_MAX = 1024;
@@ -17,15 +20,16 @@ public final class Limits {
     /** An Idempotency-Key, in bytes. Beyond it: {@code invalid_argument}. */
     public static final int IDEMPOTENCY_KEY_BYTES_MAX = 128;
 
-    /** Answers remembered for idempotency keys, per shard; the oldest go first. */
+    /** Responses stored for idempotency keys, per shard; the oldest are dropped first. */
     public static final int IDEMPOTENCY_KEYS_PER_SHARD_MAX = 100_000;
 
     /**
-     * A larger answer counts as one more for each of these, in bytes: some 100 MiB are remembered of a shard at most.
+     * A stored response counts as one more towards {@link #IDEMPOTENCY_KEYS_PER_SHARD_MAX} for each this many bytes of
+     * its size, so a shard stores about 100 MiB of responses at most.
      */
     public static final int IDEMPOTENCY_PLACE_BYTES = 1 << 10;
 
-    /** How long an answer is remembered for its idempotency key, in milliseconds. */
+    /** How long a response is stored for its idempotency key, in milliseconds. */
     public static final long IDEMPOTENCY_WINDOW_MS = 3_600_000;
 
     /** A time to live, in milliseconds: from {@link #TTL_MS_MIN} to a year of 365 days. */
@@ -43,10 +47,13 @@ public final class Limits {
      */
     public static final long LEADER_WAIT_MS = 3_000;
 
-    /** The same for a streamed list and a backup, which would have to begin anew. Beyond it the stream breaks off. */
+    /**
+     * {@link #LEADER_WAIT_MS} for a streamed list and a backup, which would have to start again. Beyond it the stream
+     * is aborted.
+     */
     public static final long STREAM_LEADER_WAIT_MS = 15_000;
 
-    /** Items on one page of a scan. More asked for: {@code invalid_argument}. */
+    /** Items on one page of a scan. A higher limit: {@code invalid_argument}. */
     public static final int SCAN_LIMIT_MAX = 10_000;
 
     /** Items on one page of a scan that names no limit. */
@@ -55,13 +62,18 @@ public final class Limits {
     /** Bytes of keys and values on one page of a scan; a page ends early when it is reached. */
     public static final int SCAN_PAGE_BYTES_MAX = 4 << 20;
 
-    /** Shards that one list asks at the same time; together they bring it the bytes of one page, or an item each. */
+    /**
+     * Shards that one list request reads concurrently. Together they return the bytes of one page, or one item each.
+     */
     public static final int SCAN_SHARDS_AT_ONCE_MAX = 8;
 
-    /** How long the client of a list may take nothing, in milliseconds. Then its connection is closed. */
+    /** How long the client of a list may read nothing, in milliseconds. Then its connection is closed. */
     public static final long STALLED_CLIENT_MS = 60_000;
 
-    /** The same for a backup, whose client reads nothing while it retries a request to its destination. */
+    /**
+     * {@link #STALLED_CLIENT_MS} for a backup, whose client reads nothing while it retries a request to its
+     * destination.
+     */
     public static final long STALLED_BACKUP_MS = 30 * 60_000L;
 
     /** How long a request waits for memory, in milliseconds. Then it gets {@code too_many_requests}. */
@@ -70,7 +82,9 @@ public final class Limits {
     /** How long a request waits for admission on etcd's port, whose clients do not retry, in milliseconds. */
     public static final long ADMISSION_WAIT_MS = 30_000;
 
-    /** The same for a body whose connection keeps delivering earlier bodies. */
+    /**
+     * How long a request body waits for memory while its connection keeps delivering earlier bodies, in milliseconds.
+     */
     public static final long UPLOAD_WAIT_MS = 300_000;
 
     /** Compares of one transaction, and steps of each of its branches. More: {@code invalid_argument}. */
@@ -89,25 +103,25 @@ public final class Limits {
     public static final int TXN_READ_BYTES_MAX = 4 << 20;
 
     /**
-     * Values in an answer that is kept for an Idempotency-Key, in bytes. Beyond it nothing is done:
+     * Values in a response that is stored for an Idempotency-Key, in bytes. Beyond it nothing is done:
      * {@code value_too_large}.
      */
     public static final int TXN_KEPT_READ_BYTES_MAX = 64 << 10;
 
     /**
-     * Values that the transactions of one Raft log entry read together, in bytes. One that would go beyond it does
-     * nothing: {@code too_many_requests}. Not below {@link #TXN_READ_BYTES_MAX}, so that the first of an entry always
-     * fits.
+     * Values that the transactions of one Raft log entry read together, in bytes. A transaction that would exceed the
+     * limit does nothing: {@code too_many_requests}. Not below {@link #TXN_READ_BYTES_MAX}, so that the first
+     * transaction of an entry always fits.
      */
     public static final int ENTRY_READ_BYTES_MAX = 4 << 20;
 
-    /** Keys that one log entry of a range deletion looks at; up to as many go atomically. */
+    /** Keys that one log entry of a range deletion scans. Up to this many keys are deleted atomically. */
     public static final int RANGE_DELETE_KEYS_MAX = 10_000;
 
-    /** Bytes of keys that one log entry of a range deletion looks at; it stops when they are reached. */
+    /** Bytes of keys that one log entry of a range deletion scans; the entry stops at this limit. */
     public static final int RANGE_DELETE_BYTES_MAX = 2 << 20;
 
-    /** Bytes of stored values that one log entry of a range deletion passes over; it stops when they are reached. */
+    /** Bytes of stored values that one log entry of a range deletion scans; the entry stops at this limit. */
     public static final int RANGE_DELETE_ROW_BYTES_MAX = 4 << 20;
 
     /** A JSON body: a transaction, a batch that is no stream, in bytes. Beyond it: {@code value_too_large}. */
@@ -119,13 +133,15 @@ public final class Limits {
     /** Commands that one store sends to another in one request, in bytes. */
     public static final int COMMANDS_BODY_BYTES_MAX = 8 << 20;
 
-    /** Locks in the answer to a question for those that are held. */
+    /** Locks in the response to a request that lists the held locks. */
     public static final int LOCKS_LISTED_MAX = 1_000;
 
-    /** Changes in the answer to a question for the history of a key. */
+    /** Changes in the response to a request for the history of a key. */
     public static final int KEY_CHANGES_MAX = 100;
 
-    /** Highest revision above which a restored cluster can be told to begin: JSON numbers are exact up to there. */
+    /**
+     * Highest revision above which a restored cluster can be told to begin: JSON numbers are exact up to this value.
+     */
     public static final long RAISED_REVISION_MAX = 1L << 52;
 
     /** Events that the history of a shard keeps for watches. */
@@ -141,8 +157,8 @@ public final class Limits {
     public static final int WATCHES_MAX = 10_000;
 
     /**
-     * Events that clients have not taken yet, of all watches of one store together, in bytes; an eighth of the heap
-     * when that is less. Beyond it the watches whose clients have taken nothing for longest end with {@code resync}.
+     * Unsent events of all watches of one store together, in bytes; an eighth of the heap when that is less. Beyond it
+     * the watches whose clients have read nothing for the longest time end with {@code resync}.
      */
     public static final long WATCH_UNSENT_BYTES_MAX = 64L << 20;
 
@@ -152,24 +168,27 @@ public final class Limits {
     /** The owner of a lock, in bytes. Beyond it: {@code invalid_argument}. */
     public static final int LOCK_OWNER_BYTES_MAX = 256;
 
-    /** The longest time to live of a lock, in milliseconds: an hour. Who needs longer prolongs it. */
+    /**
+     * The longest time to live of a lock, in milliseconds: an hour. An owner that needs the lock for longer renews it.
+     */
     public static final long LOCK_TTL_MS_MAX = 3_600_000;
 
     /** Commands in one Raft log entry. */
     public static final int BATCH_COMMANDS_MAX = 512;
 
-    /** Bytes of commands in one Raft log entry; a single larger command still goes, alone. */
+    /** Bytes of commands in one Raft log entry; a single larger command gets an entry of its own. */
     public static final int BATCH_BYTES_MAX = 1 << 20;
 
     /**
-     * Rows that the commands of one Raft log entry look up or change, about; an entry ends with the command that
-     * reaches it. A command that has more by itself goes last: the deletion of a range.
+     * Approximate number of rows that the commands of one Raft log entry look up or change; an entry ends with the
+     * command that reaches the limit. A command that exceeds the limit by itself, a range deletion, is the last of its
+     * entry.
      */
     public static final int ENTRY_ROWS_MAX = 2_048;
 
     /**
-     * Memory for the rows of one Raft log entry that depend on stored data, in bytes; an entry ends with the command that
-     * reaches it. A command that needs more by itself is alone in its entry.
+     * Memory for the rows of one Raft log entry that depend on stored data, in bytes; an entry ends with the command
+     * that reaches the limit. A command that needs more by itself is alone in its entry.
      */
     public static final long ENTRY_MEMORY_BYTES_MAX = 16 << 20;
 
@@ -192,7 +211,7 @@ public final class Limits {
     public static final int COORDINATORS_MAX = 9;
 
     /**
-     * A name, zone, version or address that a process tells of itself, in characters. Beyond it:
+     * A name, zone, version or address that a process reports about itself, in characters. Beyond it:
      * {@code invalid_argument}.
      */
     public static final int IDENTITY_CHARS_MAX = 255;
@@ -203,7 +222,7 @@ public final class Limits {
     /** The reason of an event, in characters; longer ones are cut. */
     public static final int EVENT_REASON_CHARS_MAX = 500;
 
-    /** Events on one page of {@code GET /v1/events}. More asked for: {@code invalid_argument}. */
+    /** Events on one page of {@code GET /v1/events}. A higher limit: {@code invalid_argument}. */
     public static final int EVENTS_LIMIT_MAX = 1_000;
 
     /** One frame between peers, in bytes; a longer one closes the connection. */
@@ -218,13 +237,18 @@ public final class Limits {
     /** Events the coordinator remembers; the oldest go first. */
     public static final int EVENTS_MAX = 10_000;
 
-    /** Entries a replica may lack and still count as caught up for the gate; about two seconds of writes. */
+    /**
+     * Entries a replica may lack and still count as caught up for the rollout gate ({@code GET /v1/gate}); about two
+     * seconds of writes.
+     */
     public static final long GATE_LAG_ENTRIES_MAX = 5_000;
 
     /** Open {@code GET /v1/events/stream}, per coordinator. Beyond it: {@code too_many_requests}. */
     public static final int EVENT_STREAMS_MAX = 256;
 
-    /** Notices in one heartbeat. Beyond it: {@code invalid_argument}. */
+    /**
+     * Notices (a store's events for the coordinators' journal) in one heartbeat. Beyond it: {@code invalid_argument}.
+     */
     public static final int NOTICES_MAX = 16;
 
     /** Warnings in one heartbeat, and refused peers in the status. Further peers are refused without being named. */
@@ -236,28 +260,31 @@ public final class Limits {
     /** Backups that a store sends at the same time. Beyond it: {@code too_many_requests}. */
     public static final int BACKUPS_MAX = 2;
 
-    /** Tokens in the file of tokens. Beyond it the file is not taken. */
+    /** Tokens in the token file. A file with more is rejected. */
     public static final int TOKENS_MAX = 10_000;
 
-    /** Grants of one token. Beyond it the file of tokens is not taken. */
+    /** Grants of one token. A token file with more is rejected. */
     public static final int GRANTS_PER_TOKEN_MAX = 100;
 
-    /** Tokens of peers that are valid at once. Beyond it their file is not taken. */
+    /** Peer tokens that are valid at once. A file with more is rejected. */
     public static final int PEER_TOKENS_MAX = 4;
 
-    /** A file of tokens, in bytes. Beyond it the file is not taken. */
+    /** A token file, in bytes. A larger file is rejected. */
     public static final int TOKEN_FILE_BYTES_MAX = 4 << 20;
 
     /**
-     * Tokens that are not valid and that one address may show at once; then one a second. Beyond it:
+     * Invalid tokens that one address may send in a burst; after that, one a second. Beyond it:
      * {@code too_many_requests}.
      */
     public static final int BAD_TOKENS_PER_ADDRESS_MAX = 20;
 
-    /** Addresses whose tokens are remembered as valid or not; the quietest goes first. */
+    /** Client addresses whose login attempts are remembered; the least recently active is dropped first. */
     public static final int ATTEMPT_ADDRESSES_MAX = 10_000;
 
-    /** Requests for keys that a store serves at once, however long they take. */
+    /**
+     * Lower bound of the adaptive concurrency limit: requests for keys that a store serves at once, however long they
+     * take.
+     */
     public static final int CONCURRENCY_MIN = 32;
 
     /** Threads of a store that serve connections (setting {@code ASHLAR_EVENT_LOOPS}). */

@@ -5,7 +5,8 @@ import java.util.regex.Pattern;
 
 /**
  * Identity of a process for its peers: its name, and the random id that was created with its data directory. The same
- * name with a new disk id means that the disk was lost; the process is then never treated as the same voter (S5).
+ * name with a new disk id means that the disk was lost; the process is then never treated as the same voter (promise S5
+ * in docs/architecture.md).
  *
  * @param name the pod or process name, e.g. {@code store-1}; letters, digits, {@code -} and {@code _}
  * @param diskId 16 hexadecimal digits

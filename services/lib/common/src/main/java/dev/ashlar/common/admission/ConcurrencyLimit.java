@@ -9,24 +9,27 @@ import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
 
 /**
- * Adaptive limit on the requests of one keyspace that are in flight, on both ports.
+ * Adaptive limit on the requests of one keyspace that are in flight, on the HTTP port and etcd's port together.
  *
  * <ol>
- *   <li>Requests are looked at in windows. When those of a window took longer than the target on average, the limit
- *       goes down by a tenth, unless another keyspace has caused the delay.
- *   <li>When they did not, and the limit was reached, it goes up by a twentieth, at least by one.
- *   <li>It never leaves its bounds. Requests of other processes may go to twice the limit: they have been let in once
- *       already, and a refusal there would have cost work at two places.
- *   <li>Each request also counts in an account of the budget, which it shares with etcd's port. No request begins while
- *       unsent responses fill that account.
+ *   <li>Latency is measured in time windows. When the requests of a window took longer than the target on average, the
+ *       limit goes down by a tenth, unless another keyspace has caused the delay.
+ *   <li>When the requests met the target and the limit was reached, the limit goes up by a twentieth, at least by one.
+ *   <li>The limit stays between its minimum and maximum. Requests from peers may use twice the limit: they have been
+ *       admitted once already, and a refusal would waste work in two processes.
+ *   <li>Each request also counts in an account of the budget, which both ports share. No request begins while unsent
+ *       responses fill that account.
  *   <li>Beyond the limit, HTTP requests are refused ({@link #tryBegin}). etcd's clients do not retry a refusal, so their
  *       requests queue ({@link #enqueue}). Each port may always use half of the limit, so that neither starves the other.
  * </ol>
  *
- * <p>Time is an argument. Thread-safe.
+ * <p>Callers pass in the current time. Thread-safe.
  */
 public final class ConcurrencyLimit {
-    /** Requests of etcd's port that never queue. A slow disk needs large batches, and a lower limit would only add latency. */
+    /**
+     * Number of requests on etcd's port that may be in flight without queueing, whatever the limit. A slow disk needs
+     * large batches, and a lower limit would only add latency.
+     */
     public static final int UNQUEUED_MIN = 256;
 
     private static final int WINDOW_REQUESTS_MIN = 50;
@@ -42,7 +45,7 @@ public final class ConcurrencyLimit {
     private final BooleanSupplier isDelayedByOthers;
     private final Queue<Runnable> queue = new ArrayDeque<>();
 
-    /** The part of {@link #inFlight} that is of etcd's port. */
+    /** Number of the requests in {@link #inFlight} that came through etcd's port. */
     private int entered;
 
     private int limit;
@@ -54,7 +57,7 @@ public final class ConcurrencyLimit {
     private boolean windowOpen;
 
     /**
-     * Begins at {@code max}.
+     * Creates a limit that starts at {@code max}.
      *
      * @param min at least 1
      * @param targetNanos how long requests may take on average
@@ -69,7 +72,7 @@ public final class ConcurrencyLimit {
         this.limit = max;
     }
 
-    /** Whether one more may begin; then {@link #ended} is to be called exactly once. */
+    /** Admits an HTTP request if the limit allows it. After true, call {@link #ended} exactly once. */
     public synchronized boolean tryBegin(boolean ofPeer) {
         int allowed = ofPeer ? 2 * limit : limit;
         if (inFlight >= allowed && inFlight - entered >= allowed / 2) {
@@ -86,7 +89,10 @@ public final class ConcurrencyLimit {
         return true;
     }
 
-    /** Counts an HTTP request ahead of those of etcd's port that wait for the account, and would take all room that gets free. */
+    /**
+     * Counts an HTTP request in the account ahead of the waiting requests of etcd's port, which would otherwise take
+     * all capacity that becomes free. Returns false if none waits, or if HTTP requests already use half of the limit.
+     */
     private boolean passesQueue() {
         boolean passes = inFlight - entered < limit / 2 && account.isWaiting(Resource.REQUESTS);
         if (passes) {
@@ -95,7 +101,7 @@ public final class ConcurrencyLimit {
         return passes;
     }
 
-    /** One has ended. */
+    /** Records the end and the latency of a request that {@link #tryBegin} admitted. */
     public synchronized void ended(long tookNanos, long nowNanos) {
         requests.release(1);
         finish(tookNanos, nowNanos);
@@ -115,13 +121,18 @@ public final class ConcurrencyLimit {
         return true;
     }
 
-    /** @param admitted runs once the request has entered, on any thread and under this lock, so it must only schedule work */
+    /**
+     * Queues a request of etcd's port until the limit admits it.
+     *
+     * @param admitted runs once the request is admitted, on any thread and under this lock, so it must only schedule
+     *     work
+     */
     public synchronized void enqueue(Runnable admitted) {
         queue.add(admitted);
         admitQueued();
     }
 
-    /** A request of etcd's port has ended. Its time in the queue does not count. */
+    /** Records the end of a request of etcd's port. {@code tookNanos} excludes its time in the queue. */
     public synchronized void left(long tookNanos, long nowNanos) {
         entered--;
         finish(tookNanos, nowNanos);

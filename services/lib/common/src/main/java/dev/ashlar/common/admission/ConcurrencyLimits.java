@@ -35,7 +35,7 @@ public final class ConcurrencyLimits {
                 keyspace, _ -> create(budget.account(keyspace), () -> isDelayedByOthers.test(keyspace)));
     }
 
-    /** The limit of all clients that have not shown a right to use their keyspace. */
+    /** The limit of all clients that are not authorized for their keyspace. */
     public ConcurrencyLimit anonymous() {
         return byKeyspace.computeIfAbsent(-1, _ -> create(budget.anonymous(), () -> false));
     }

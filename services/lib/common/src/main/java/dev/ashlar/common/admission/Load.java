@@ -18,15 +18,24 @@ import dev.ashlar.common.memory.Resource;
  * Thread-safe.
  */
 public final class Load {
-    /** Requests a second of a keyspace without a limit of its own. The keyspace {@code default} has none then. */
+    /**
+     * Default rate limit of a keyspace, in requests a second. It does not apply to the keyspace {@code default}, which
+     * is unlimited unless it has a limit of its own.
+     */
     public static final int REQUESTS_PER_S = 5_000;
 
-    /** Twice what the log takes for each sync. Those of three stores still fit the command queue of the leader. */
+    /**
+     * Number of {@link #extraKeepAlives} permits: twice the commands that the log takes for each sync. The keep-alives
+     * of three stores still fit the command queue of the leader.
+     */
     public static final int EXTRA_KEEP_ALIVES = 4 * Limits.BATCH_COMMANDS_MAX;
 
-    /** A request exists as a message and as a command. */
+    /** Copies of a request in memory: the message, and the command made from it. */
     public static final int REQUEST_COPIES = 2;
-    /** A waiter keeps its request, its own key, and the key before it in a request and in a watch. */
+    /**
+     * Copies that a waiting call such as Lock keeps in memory: its request, its own key, and the preceding key, once in
+     * a request and once in a watch.
+     */
     private static final int WAITER_COPIES = 4;
 
     private static final int WAITER_BYTES = 2 << 10;
@@ -44,7 +53,7 @@ public final class Load {
     private final LongAdder begun = new LongAdder();
     private final LongAdder refused = new LongAdder();
 
-    /** @param strangers null for the load of the strangers itself */
+    /** @param strangers the load of unauthorized clients; null when this instance is that load */
     private Load(
             Budget budget,
             Account account,
@@ -62,7 +71,8 @@ public final class Load {
     }
 
     /**
-     * The load from which those of the keyspaces are made. It admits clients whose keyspace is not known.
+     * Creates the store's load for clients whose keyspace is not known. The load of each keyspace is derived from it
+     * with {@link #ofKeyspace}.
      *
      * @param refusal creates the exception for a client that is beyond a limit
      */
@@ -104,9 +114,10 @@ public final class Load {
     }
 
     /**
-     * Begins a request of the HTTP API for keys, which is refused beyond the concurrency limit. Returns what ends it.
+     * Begins a request of the HTTP API for keys, which is refused beyond the concurrency limit. Returns the callback
+     * that ends the request.
      *
-     * @param latencyNanos tells at the end how long the request took after it had arrived completely
+     * @param latencyNanos supplies at the end how long the request took after it had arrived completely
      */
     public Optional<Runnable> tryHttpRequest(LongSupplier latencyNanos) {
         if (!count(rate.take(System.nanoTime()) && concurrency.tryBegin(false))) {
@@ -115,7 +126,7 @@ public final class Load {
         return Optional.of(() -> concurrency.ended(latencyNanos.getAsLong(), System.nanoTime()));
     }
 
-    /** Begins a request of the HTTP API that waits or streams. Returns what ends it. */
+    /** Begins a request of the HTTP API that waits or streams. Returns the callback that ends the request. */
     public Optional<Runnable> tryHttpStream() {
         Reservation one = account.empty(Resource.STREAMS);
         return count(rate.take(System.nanoTime()) && one.tryGrow(1)) ? Optional.of(one::close) : Optional.empty();
@@ -125,7 +136,10 @@ public final class Load {
         return concurrency;
     }
 
-    /** Begins a request that waits for other clients, such as Lock, by the size of its message. Returns what ends it. */
+    /**
+     * Begins a request that waits for other clients, such as Lock, and reserves memory for a message of {@code size}
+     * bytes. Returns the callback that ends the request.
+     */
     public Runnable waiter(long size) {
         check(rate.take(System.nanoTime()));
         Reservation request = take(Resource.STREAMS, 1);
@@ -141,7 +155,10 @@ public final class Load {
         };
     }
 
-    /** Counts a further write of a batch that has begun against the rate. Returns false when the write is beyond it. */
+    /**
+     * Counts a further write of an admitted batch against the rate limit. Returns false when the write exceeds the
+     * limit.
+     */
     public boolean tryWrite() {
         return count(rate.take(System.nanoTime()));
     }
@@ -151,19 +168,25 @@ public final class Load {
         return isAdmitted;
     }
 
-    /** Begins a stream. Returns what ends it. */
+    /** Begins a stream. Returns the callback that ends the stream. */
     public Runnable stream() {
         check(rate.take(System.nanoTime()));
         return begin(Resource.STREAMS);
     }
 
-    /** Begins a stream of keep-alives. They have a rate and a count of their own, so that other calls end no lease. */
+    /**
+     * Begins a stream of keep-alives. Such streams have their own rate limit and count, so that a flood of other calls
+     * cannot make a lease expire. Returns the callback that ends the stream.
+     */
     public Runnable keepAliveStream() {
         check(keepAliveRate.take(System.nanoTime()));
         return begin(Resource.KEEP_ALIVE_STREAMS);
     }
 
-    /** Permits for keep-alives on their way through the log, which all streams share beyond a few of their own. */
+    /**
+     * Permits for keep-alives in flight through the log. Each stream may have a few in flight without a permit; all
+     * streams share these for the rest.
+     */
     public Semaphore extraKeepAlives() {
         return extraKeepAlives;
     }
@@ -174,7 +197,10 @@ public final class Load {
         return one::close;
     }
 
-    /** Begins a keep-alive, which may wait for earlier ones of its stream. Returns what ends it. */
+    /**
+     * Begins a keep-alive, which may wait for earlier ones of its stream. Returns the callback that ends the
+     * keep-alive.
+     */
     public Runnable keepAlive() {
         check(keepAliveRate.take(System.nanoTime()));
         return begin(Resource.KEEP_ALIVES);
@@ -202,7 +228,7 @@ public final class Load {
         return refusal.get();
     }
 
-    /** Requests and streams so far. */
+    /** Number of requests and streams admitted so far. */
     public long begun() {
         return begun.sum();
     }
@@ -212,7 +238,7 @@ public final class Load {
         return refused.sum();
     }
 
-    /** Watches at the moment. */
+    /** Number of open watches. */
     public long watches() {
         return watches.amount();
     }

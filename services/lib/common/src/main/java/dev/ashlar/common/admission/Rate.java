@@ -3,7 +3,7 @@ package dev.ashlar.common.admission;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Rate limit for requests. After a pause, the requests of {@value #BURST_S} seconds may come at once. Any thread.
+ * Rate limit for requests. After a pause, the requests of {@value #BURST_S} seconds may come in one burst. Thread-safe.
  *
  * <p>Each request uses up a part of a second. A request is refused while the time that was used up is too far ahead of the
  * clock.

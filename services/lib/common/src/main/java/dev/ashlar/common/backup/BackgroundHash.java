@@ -4,7 +4,7 @@ import java.security.MessageDigest;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * SHA-256 of a section's payloads, computed on another thread while the caller computes that of the file. It holds a
+ * SHA-256 of a section's payloads, computed on another thread while the caller computes the hash of the file. Holds a
  * copy of one frame. Not thread-safe.
  */
 final class BackgroundHash {

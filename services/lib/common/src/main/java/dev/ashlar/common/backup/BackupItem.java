@@ -11,13 +11,17 @@ package dev.ashlar.common.backup;
 @SuppressWarnings("ArrayRecordComponent") // Items are never compared, and copying up to 1 MiB each would be a waste.
 public record BackupItem(String key, byte[] value, String contentType, long revision, long createRevision, long ttlMs) {
     /**
-     * A row of a keyspace, which only stores can read. It has no key; the rows come back in their order.
+     * Creates an item for a row of a keyspace, in an encoding that only stores can read. The item has no key; rows are
+     * read back in the order in which they were written.
      */
     public static BackupItem ofKeyspace(byte[] row) {
         return new BackupItem("", row, "", 0, 0, 0);
     }
 
-    /** The beginning of a keyspace: the rows that follow belong to it. Those before the first one belong to `default`. */
+    /**
+     * Creates the item that begins a keyspace: the rows that follow belong to that keyspace. Rows before the first such
+     * item belong to {@code default}.
+     */
     public static BackupItem keyspace(String name, long quotaBytes, int requestsPerS) {
         return new BackupItem("", new byte[0], name, quotaBytes, requestsPerS, 0);
     }

@@ -23,12 +23,15 @@ import dev.ashlar.common.Limits;
  * <p>Not thread-safe. Memory: one frame.
  */
 public final class BackupReader {
-    /** More revisions than a shard uses between a backup and the loss of its cluster. */
+    /**
+     * Step to which a restore rounds the revision up: more revisions than a shard uses between a backup and the loss of
+     * its cluster.
+     */
     private static final long REVISIONS_APART = 1_000_000_000_000L;
 
-    /** The beginning of 2025. */
+    /** Epoch of the revision clock of {@link #revisionAfter(long, long)}: the beginning of 2025. */
     private static final long CLOCK_START_MS = 1_735_689_600_000L;
-    /** More than a shard writes on average. */
+    /** Rate of the revision clock: more revisions than a shard writes on average. */
     private static final long REVISIONS_PER_MS = 50;
 
     private static final long CLOCK_MAX = 90_000_000_000_000L;
@@ -48,8 +51,8 @@ public final class BackupReader {
     }
 
     /**
-     * Reads a backup again that this process has verified. Checks the CRC of each frame and the structure, but computes
-     * no SHA-256.
+     * Returns a reader for a backup that this process has already verified. The reader checks the CRC of each frame and
+     * the structure, but computes no SHA-256.
      */
     public static BackupReader ofVerified(InputStream in) throws IOException {
         return new BackupReader(in, SectionCheck.Depth.ITEMS);
@@ -73,7 +76,9 @@ public final class BackupReader {
         return header(new Frame.Reader(in).next());
     }
 
-    /** Reads the first bytes of a file, and returns a version that this release reads. */
+    /**
+     * Reads the first bytes of a file, and returns its format version. Throws unless this release reads that version.
+     */
     static int version(InputStream in) throws IOException {
         byte[] magic = in.readNBytes(BackupWriter.MAGIC.length);
         if (!Arrays.equals(magic, BackupWriter.MAGIC)) {
@@ -97,7 +102,7 @@ public final class BackupReader {
         return header;
     }
 
-    /** A hash of the CRCs of all frames so far, which tells whether two readers have read the same. */
+    /** A hash of the CRCs of all frames so far, which tells whether two readers have read the same data. */
     public long fingerprint() {
         return frames.fingerprint();
     }
@@ -107,16 +112,16 @@ public final class BackupReader {
         return List.copyOf(shards);
     }
 
-    /** Revision above which the shards of a cluster begin that is restored at this time. */
+    /** Revision above which the shards begin if this backup is restored at {@code nowMs}. */
     public long restoredAbove(long nowMs) {
         return revisionAfter(
                 shards.stream().mapToLong(ShardSummary::revision).max().orElse(0), nowMs);
     }
 
     /**
-     * Revision at which a restore continues. The saved cluster went on after its backup, and so did any earlier restore of
-     * that backup. The revision therefore follows a clock that is faster than both, and that stays below 10^14 until 2081:
-     * clients such as APISIX keep 14 digits of a number.
+     * Revision at which a restore continues. The backed-up cluster kept writing after its backup, and so did any
+     * earlier restore of that backup. The revision therefore follows a clock that is faster than both, and that stays
+     * below 10^14 until 2081: clients such as APISIX keep 14 digits of a number.
      */
     public static long revisionAfter(long saved, long nowMs) {
         if (saved >= CLOCK_MAX && nowMs * 1_000 > saved) {
@@ -131,7 +136,9 @@ public final class BackupReader {
         return (saved / REVISIONS_APART + 1) * REVISIONS_APART;
     }
 
-    /** Whether the whole file was read, and ends as a snapshot for clients of etcd does. */
+    /**
+     * Whether the whole file was read, and ends with the {@link SnapshotEnd} that etcd's clients expect of a snapshot.
+     */
     public boolean isSnapshot() {
         return isSnapshot;
     }

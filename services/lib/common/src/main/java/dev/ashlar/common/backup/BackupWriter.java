@@ -100,7 +100,7 @@ public final class BackupWriter {
         });
     }
 
-    /** Ends the file as clients of etcd expect it of a snapshot. */
+    /** Like {@link #finish}, but also appends the {@link SnapshotEnd} that etcd's clients expect of a snapshot. */
     public void finishAsSnapshot() throws IOException {
         finish();
         SnapshotEnd.write(counted, counted.bytes, out.getMessageDigest());

@@ -15,7 +15,7 @@ import java.util.List;
 public final class CheckpointFile {
     public static final int FORMAT_VERSION = 2;
 
-    /** Bytes from which {@link #begins} recognizes a checkpoint. */
+    /** Number of leading bytes that {@link #begins} needs to recognize a checkpoint. */
     public static final int START_BYTES = BackupWriter.MAGIC.length + Short.BYTES;
 
     /** Consumes the files of a shard, which are the records of one snapshot stream. */
@@ -53,7 +53,7 @@ public final class CheckpointFile {
         return BackupReader.header(new Frame.Reader(in).next());
     }
 
-    /** Reads everything after the header. Only a return shows that the file is complete. */
+    /** Reads everything after the header. The file is known to be complete only when this method returns normally. */
     public static List<ShardManifest> readShards(InputStream in, BackupHeader header, ShardFiles files)
             throws IOException {
         List<ShardManifest> shards = new ArrayList<>();
@@ -76,7 +76,10 @@ public final class CheckpointFile {
         return ShardManifest.read(in, shard);
     }
 
-    /** The ID by which a seeded keyspace remembers its restore. It differs from that of the converted file. */
+    /**
+     * The ID under which a keyspace that was seeded from this checkpoint records its restore. A logical backup
+     * converted from the checkpoint has a different ID.
+     */
     public static String restoreId(BackupHeader header) {
         return header.clusterId() + "." + header.createdMs() + ".seed";
     }

@@ -43,22 +43,28 @@ public record ExcludedKeyspaces(List<String> names) {
         return parts.length == 1 ? NONE : new ExcludedKeyspaces(List.of(parts[1].split(",", -1)));
     }
 
-    /** The text for {@link BackupHeader#version}. */
+    /**
+     * Returns the text for {@link BackupHeader#version}: the software version, followed by these names if there are
+     * any.
+     */
     public String after(String version) {
         return isEmpty() ? version : version + AFTER_VERSION + text();
     }
 
-    /** The end of a query that has other parameters. */
+    /** Returns the query parameter to append to a query that has other parameters; empty if nothing is excluded. */
     public String inQuery() {
         return isEmpty() ? "" : "&" + PARAMETER + "=" + text();
     }
 
-    /** Those of the keyspaces that exist. A backup that lacks nothing else is complete. */
+    /** Returns only the excluded keyspaces that exist. A backup that excludes no existing keyspace is complete. */
     public ExcludedKeyspaces among(Collection<String> existing) {
         return new ExcludedKeyspaces(names.stream().filter(existing::contains).toList());
     }
 
-    /** A warning for each of these keyspaces that a backup had no need to exclude. */
+    /**
+     * Returns a warning for each of these keyspaces that does not exist, that is, which is not in {@code lacking}, the
+     * keyspaces that the backup really left out.
+     */
     public List<String> warnings(ExcludedKeyspaces lacking) {
         return names.stream()
                 .filter(name -> !lacking.names.contains(name))
@@ -75,7 +81,7 @@ public record ExcludedKeyspaces(List<String> names) {
         return String.join(",", names);
     }
 
-    /** For messages, such as "the keyspace team-a". */
+    /** The names as a phrase for messages, such as "the keyspace team-a". */
     public String words() {
         return (names.size() == 1 ? "the keyspace " : "the keyspaces ") + String.join(", ", names);
     }

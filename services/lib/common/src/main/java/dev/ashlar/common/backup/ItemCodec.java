@@ -21,9 +21,12 @@ final class ItemCodec {
 
     private static final int KIND_OF_KEYSPACE = 2;
     private static final int KIND_KEYSPACE = 3;
-    /** A key that both APIs share: the key of {@code /v1/kv}, then its row without the bytes of the value. */
+    /**
+     * Kind of a key that {@code /v1/kv} and etcd's API share. The item holds the key of {@code /v1/kv}, then its row
+     * without the bytes of the value.
+     */
     private static final int KIND_SHARED = 4;
-    /** A row has only a few numbers and short texts behind its value. */
+    /** Limit of the bytes that follow the value in a row, which are only a few numbers and short texts. */
     private static final int ROW_END_BYTES_MAX = 1 << 10;
 
     private static final int VALUE_BYTES_MAX = Limits.VALUE_BYTES_MAX;

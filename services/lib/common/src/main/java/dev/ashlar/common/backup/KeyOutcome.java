@@ -5,7 +5,7 @@ public enum KeyOutcome {
     CREATED,
     EXISTS,
     LEASE_GONE,
-    /** The transaction has the key twice, and exceeds the size of a request. */
+    /** The transaction that would create the key contains the key twice, and so exceeds the size limit of a request. */
     TOO_LARGE;
 
     /** Limit of the keys in one request, each of which is a transaction. */

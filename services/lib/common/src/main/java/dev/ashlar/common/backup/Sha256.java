@@ -15,7 +15,7 @@ final class Sha256 {
         }
     }
 
-    /** The hash of what a digest has had, which can take more afterwards. */
+    /** Returns the hash of the digest's input so far, without resetting the digest. */
     static byte[] soFar(MessageDigest digest) {
         try {
             return ((MessageDigest) digest.clone()).digest();

@@ -38,7 +38,7 @@ public final class ShardSection {
         return new ShardSection(out, shard, revision);
     }
 
-    /** Adds an item. The summary counts keys alone; rows of keyspaces are in its hash. */
+    /** Adds an item. The summary counts only keys; rows of keyspaces contribute only to its hash. */
     public void add(BackupItem item) throws IOException {
         ItemCodec.write(fields, item);
         added(item);

@@ -6,8 +6,8 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
- * What follows a backup that clients of etcd take for a snapshot: zeros up to a multiple of {@value #BLOCK_BYTES} bytes, and the
- * SHA-256 of everything before it. {@code etcdctl snapshot save} refuses a file of another length.
+ * Trailer of a backup that is sent to etcd's clients as a snapshot: zeros up to a multiple of {@value #BLOCK_BYTES}
+ * bytes, and the SHA-256 of everything before it. {@code etcdctl snapshot save} refuses a file of another length.
  */
 final class SnapshotEnd {
     private static final int BLOCK_BYTES = 512;
@@ -16,14 +16,14 @@ final class SnapshotEnd {
 
     private SnapshotEnd() {}
 
-    /** @param digest has had the {@code length} bytes of the backup */
+    /** @param digest has already been updated with the {@code length} bytes of the backup */
     static void write(OutputStream out, long length, MessageDigest digest) throws IOException {
         byte[] zeros = new byte[Math.floorMod(-length, BLOCK_BYTES)];
         out.write(zeros);
         out.write(digest.digest(zeros));
     }
 
-    /** @param digest has had the bytes of the backup */
+    /** @param digest has already been updated with the bytes of the backup */
     static boolean matches(byte[] end, MessageDigest digest) {
         int zeros = end.length - HASH_BYTES;
         if (zeros < 0 || end.length > BYTES_MAX) {

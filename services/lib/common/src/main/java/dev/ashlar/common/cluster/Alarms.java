@@ -17,10 +17,13 @@ public final class Alarms {
     /** The store lacks the disk space to receive a replica; the number of the shard follows. */
     public static final String NO_ROOM_FOR_SNAPSHOT = "no_room_for_snapshot:";
 
-    /** Connections have taken all file descriptors that they may. Replicas are not affected. */
+    /** Connections have reached their limit of file descriptors. Replicas are not affected. */
     public static final String DESCRIPTORS_LOW = "descriptors_low";
 
-    /** A running coordinator has found damage in the files of its state. Its next start rebuilds it. */
+    /**
+     * A running coordinator has found damage in the files of its state. The coordinator rebuilds the state at its next
+     * start.
+     */
     public static final String STATE_DAMAGED = "state_damaged";
 
     private Alarms() {}

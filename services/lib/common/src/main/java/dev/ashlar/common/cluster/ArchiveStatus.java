@@ -12,7 +12,10 @@ import java.util.List;
  * @param warnings codes of {@link ArchiveWarning}; release 0.3.0 neither sends nor reads them
  */
 public record ArchiveStatus(boolean enabled, long fromMs, long toMs, int gaps, List<String> warnings) {
-    /** Without continuous backup, in any other view than the leading coordinator's, and from an older version. */
+    /**
+     * The status without continuous backup, in any view other than the leading coordinator's, and from an older
+     * version.
+     */
     public static final ArchiveStatus NONE = new ArchiveStatus(false, 0, 0, 0, List.of());
 
     /** An archiver is expected, and has reported no period. */

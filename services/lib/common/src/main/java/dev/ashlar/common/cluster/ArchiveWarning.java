@@ -32,7 +32,7 @@ public enum ArchiveWarning {
         return text;
     }
 
-    /** The warnings among some codes that this version knows. */
+    /** Returns the warnings that have these codes. Codes that this version does not know are ignored. */
     public static Stream<ArchiveWarning> among(List<String> codes) {
         return Stream.of(values()).filter(warning -> codes.contains(warning.code()));
     }

@@ -7,12 +7,15 @@ package dev.ashlar.common.cluster;
 public final class ClusterHeader {
     public static final String NAME = "Ashlar-Cluster";
 
-    /** Value in the refusal by another cluster, which does not reveal its id before it has checked a token. */
+    /**
+     * Value of the header when a member of another cluster refuses the request. That member does not reveal its cluster
+     * id before it has checked a token.
+     */
     public static final String OTHER = "other";
 
     /**
-     * The header in which a store or coordinator states its name and its advertised address, since 0.6.0. The refusal of
-     * that sender has this header too, beside {@link #OTHER}.
+     * The header in which a store or coordinator states its name and its advertised address, since 0.6.0. A response
+     * that refuses that sender has this header too, in addition to the value {@link #OTHER}.
      */
     public static final String SENDER = "Ashlar-Sender";
 

@@ -22,7 +22,10 @@ public record ClusterView(
         ClusterSummary summary,
         ArchiveStatus archive,
         List<String> warnings) {
-    /** Follows "shard N" in the problem of a shard that has a leader, but too few voters that store entries. */
+    /**
+     * Text that follows "shard N" in {@link #problems} for a shard that has a leader, but too few voters that store
+     * entries.
+     */
     public static final String CANNOT_COMMIT = " cannot commit writes";
 
     public ClusterView {

@@ -5,8 +5,8 @@ import java.util.List;
 /**
  * Heartbeat of a store to the leading coordinator, every second, and more often until the store is ready:
  * {@code POST /internal/v1/stores/heartbeat}. {@code readiness} is ready or starting, empty from a version that does
- * not report it. {@code view} is the one of the last response, 0 without a response. {@code logPosition} only grows for
- * a disk, 0 from a version that does not report it. {@code load} is null from such a version.
+ * not report it. {@code view} is the view number from the last response, 0 without a response. {@code logPosition} only
+ * grows for a disk, 0 from a version that does not report it. {@code load} is null from such a version.
  *
  * @param firstNotice sequence number of the first of {@code notices} in this process, from 1; 0 from an older version
  * @param rollout null outside Kubernetes, and from an older version

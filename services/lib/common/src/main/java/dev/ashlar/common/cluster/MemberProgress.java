@@ -1,7 +1,7 @@
 package dev.ashlar.common.cluster;
 
 /**
- * What the leader of a Raft group knows of one member, which may be the leader itself.
+ * Replication progress of one member of a Raft group, as the leader sees it. The member may be the leader itself.
  *
  * @param confirmed whether the member has stored an entry of this leader
  * @param silentMs for how long the member's next response has been overdue

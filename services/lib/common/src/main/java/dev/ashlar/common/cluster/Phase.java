@@ -10,7 +10,7 @@ public enum Phase implements Word {
     /** A replica of the process lacks log entries, or knows no leader yet. */
     CATCHING_UP,
     SERVING,
-    /** The process was told to stop, and serves until the others can spare it. */
+    /** The process was told to stop, and serves until the cluster can tolerate its absence. */
     WAITING_TO_STOP,
     /** The process transfers its leaderships and ends. */
     STOPPING,

@@ -21,7 +21,7 @@ public record ProcessReport(
         List<String> warnings,
         String node,
         String zone) {
-    /** Of an older version, which reports only that it runs. */
+    /** The report assumed for a coordinator of an older version, which reports only that it runs. */
     public static final ProcessReport UNKNOWN = new ProcessReport("", 0, Phase.SERVING.word(), "", "", List.of());
 
     public ProcessReport {

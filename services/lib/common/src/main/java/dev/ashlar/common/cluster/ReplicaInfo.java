@@ -9,7 +9,7 @@ public record ReplicaInfo(String store, long replica, String kind) {
         this(store, replica, kind.word());
     }
 
-    /** Whether its confirmation counts towards a majority. */
+    /** Whether the replica is a voter, whose acknowledgement counts towards a quorum. */
     public boolean votes() {
         return kind.equals(ReplicaKind.VOTER.word());
     }

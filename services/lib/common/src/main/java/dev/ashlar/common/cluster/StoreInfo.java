@@ -40,7 +40,10 @@ public record StoreInfo(
         }
     }
 
-    /** A copy without what changes all the time: the time since the last heartbeat is 0, or -1 without one. */
+    /**
+     * A copy without the fields that change all the time: load, lag and capacity are cleared, and the time since the
+     * last heartbeat is 0, or -1 if there was no heartbeat.
+     */
     public StoreInfo atRest() {
         return withoutFigures(Math.min(0, lastSeenMsAgo), phase, phaseReason);
     }

@@ -19,6 +19,6 @@ public record StoreLoad(
         long requestsTotal,
         long failedTotal,
         long latencyMsTotal) {
-    /** Of a store that has not reported it, or is down. */
+    /** The load of a store that has not reported it, or is down. */
     public static final StoreLoad UNKNOWN = new StoreLoad(0, 0, 0, 0, 0, 0, 0);
 }

@@ -8,12 +8,12 @@ import java.util.List;
  *
  * @param stepMs length of a sample; 0 when there is no timeline
  * @param samples one for each step in which a coordinator led
- * @param changes of each process also the last change before {@code fromMs}
+ * @param changes phase changes, including each process's last change before {@code fromMs}
  * @param events the newest events of the journal that concern processes
  */
 public record Timeline(
         long fromMs, long toMs, long stepMs, List<Sample> samples, List<PhaseChange> changes, List<Event> events) {
-    /** In a response that was not asked for a timeline, or comes from a process that has none. */
+    /** The timeline in a response to a request that asked for none, or from a process that has none. */
     public static final Timeline NONE = new Timeline(0, 0, 0, List.of(), List.of(), List.of());
 
     /**

@@ -26,13 +26,14 @@ import java.util.stream.Stream;
  *
  * <ol>
  *   <li>Creates the directory if only its last part is missing. If the parent is missing as well, a volume was probably
- *       not mounted, and starting empty there would mean that the process has lost its disk (S5).
+ *       not mounted, and starting empty there would mean that the process has lost its disk (promise S5 in
+ *       docs/architecture.md).
  *   <li>Takes an exclusive lock on the file {@code lock}, so that no second process uses the same disk.
  *   <li>Reads {@code disk}: the format version and the disk id. An empty directory gets a new disk id. Data without
  *       this file is refused, and so is a format newer than {@link #newestFormat()}; nothing is changed then.
- *   <li>The file {@code owner} contains the same, and the process and cluster to which the directory belongs
- *       ({@link #belongsTo}, {@link #isPartOf}). It replaces a {@code disk} file that is empty or damaged. Older
- *       versions neither read nor write it.
+ *   <li>The file {@code owner} repeats these two values, and names the process and cluster to which the directory
+ *       belongs ({@link #belongsTo}, {@link #isPartOf}). It replaces a {@code disk} file that is empty or damaged.
+ *       Older versions neither read nor write it.
  *   <li>A new directory begins with {@link #FORMAT_AT_FIRST}, which every version reads. The format is raised when the
  *       cluster is finalized; after that a rollback is impossible. A new cluster is finalized when it gets its shards.
  * </ol>
@@ -238,9 +239,10 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Moves all data into the folder {@code damaged}, in the place of an earlier one, so that the next process starts with
-     * a new disk id. This process must then exit. The disk id goes first, so that the remains are never used under the
-     * old identity (S5). The folder gets its name last, so that the next process can complete the move after a crash.
+     * Moves all data into the folder {@code damaged}, replacing an earlier such folder, so that the next process starts
+     * with a new disk id. This process must then exit. The disk id is moved first, so that the remaining files are
+     * never used under the old identity (promise S5 in docs/architecture.md). The folder gets its name last, so that
+     * the next process can complete the move after a crash.
      *
      * @return the folder
      */

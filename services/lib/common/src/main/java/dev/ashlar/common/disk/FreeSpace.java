@@ -17,7 +17,7 @@ public final class FreeSpace {
         try {
             return Files.getFileStore(there).getUsableSpace();
         } catch (IOException unknown) {
-            // In a changed root directory, Java finds no mount point, although the file system answers.
+            // In a chroot, Java finds no mount point, although the file system reports its free space.
             long bytes = there.toFile().getUsableSpace();
             if (bytes == 0) {
                 throw unknown;

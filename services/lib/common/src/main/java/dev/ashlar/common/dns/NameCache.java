@@ -7,7 +7,7 @@ import java.security.Security;
 /**
  * Shortens the address cache of the JDK, which keeps addresses for 30 s. A restarted pod keeps its name and gets
  * another address. Its peers would dial the old address for half a minute: the pod would hear no leader, and requests
- * forwarded to it would fail (S6).
+ * forwarded to it would fail (against promise S6 in docs/architecture.md).
  *
  * <p>The JDK reads the setting once, at the first lookup. In a native image that needs
  * {@code --initialize-at-run-time=sun.net.InetAddressCachePolicy}.
@@ -45,7 +45,8 @@ public final class NameCache {
      * Whether a name resolves without {@linkplain #keepLastAddresses a kept address}. Blocks.
      *
      * <p>The JDK has no call that bypasses or clears its cache. But the cache is case-sensitive and DNS is not, so this
-     * method looks up a new spelling. Each success uses one up, and five letters have 31: call it rarely.
+     * method looks up a new spelling. Each successful lookup uses up one spelling, and a name of five letters has only
+     * 31, so call this method rarely.
      */
     public static synchronized boolean resolves(String name) {
         StringBuilder spelled = new StringBuilder();

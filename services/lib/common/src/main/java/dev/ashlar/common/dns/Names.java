@@ -18,10 +18,10 @@ import java.util.function.LongSupplier;
  * caller, for many seconds when the name server is unreachable. Vert.x calls that resolver on the event loop, which
  * would stall all connections of the loop.
  *
- * <p>Threads of this class look up each name once at a time, and cache the address for {@link NameCache#FOUND_SECONDS}.
- * A later request waits for a new lookup, but at most until that lookup has taken {@link #PATIENCE_MS}. If the lookup
- * fails or takes longer, the request gets the last known address, however old. That also holds for a name that no
- * longer exists, which the JDK does not tell from a failure of the name server.
+ * <p>Threads of this class run at most one lookup of a name at a time, and cache the address for
+ * {@link NameCache#FOUND_SECONDS}. A later request waits for a new lookup, but at most until that lookup has taken
+ * {@link #PATIENCE_MS}. If the lookup fails or takes longer, the request gets the last known address, however old. That
+ * also holds for a name that no longer exists, which the JDK does not tell from a failure of the name server.
  *
  * <p>Such a fallback address may belong to another pod by now. It is kept while callers {@link #confirm} it, and
  * dropped when a caller {@link #reject}s it, or {@link #KEPT_SECONDS} after a use that nobody has confirmed.
@@ -75,7 +75,7 @@ public final class Names {
 
         private volatile boolean hasLookupFailed;
 
-        /** First use as a fallback since the last confirmation. */
+        /** Time of the first use as a fallback since the last confirmation. */
         private volatile OptionalLong unconfirmedNanos = OptionalLong.empty();
 
         Found(InetAddress address, long nowNanos) {
@@ -247,7 +247,7 @@ public final class Names {
                 LOOKUPS_MAX,
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
-                // Bounded by the number of names in the cluster, because each is looked up once at a time.
+                // Bounded by the number of names in the cluster, because each name has at most one lookup in flight.
                 new LinkedBlockingQueue<>(),
                 Thread.ofPlatform().daemon().name("names-", 0).factory());
         pool.allowCoreThreadTimeOut(true);

@@ -2,7 +2,10 @@ package dev.ashlar.common.error;
 
 import java.util.Objects;
 
-/** Carries an {@link ErrorCode} and what exactly was wrong. Has no stack trace: it is an answer, not a fault. */
+/**
+ * Carries an {@link ErrorCode} and what exactly was wrong. Has no stack trace: it is an expected error response, not a
+ * bug.
+ */
 public final class ApiException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

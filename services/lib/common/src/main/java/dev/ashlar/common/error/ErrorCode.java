@@ -38,7 +38,7 @@ public enum ErrorCode {
         this.title = title;
     }
 
-    /** The code as it stands in JSON: lower case with underscores. */
+    /** The code as it appears in JSON: lower case with underscores. */
     public String code() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -6,14 +6,14 @@ import java.nio.charset.StandardCharsets;
  * Maps a key to its shard.
  *
  * <ol>
- *   <li>When the key has a non-empty part in braces, only what stands in the first braces is hashed, so that keys with
- *       one tag share a shard.
+ *   <li>When the key has a non-empty part in braces, only the text in the first braces (the hash tag) is hashed, so
+ *       that keys with one tag share a shard.
  *   <li>The bytes are hashed by 64-bit FNV-1a and mixed by the finalizer of MurmurHash3 (fmix64), since FNV alone
- *       leaves the high bits of short keys poor.
+ *       leaves the high bits of short keys poorly mixed.
  *   <li>The 64-bit result is reduced to {@code 0..shards-1} by the high word of a 64×32-bit product.
  * </ol>
  *
- * <p>It is part of the data format: a change would lose every key.
+ * <p>This function is part of the data format: a change would lose every key.
  */
 public final class ShardHash {
     private ShardHash() {}
@@ -47,7 +47,7 @@ public final class ShardHash {
     }
 
     private static int reduce(long hash, int shards) {
-        // Math.unsignedMultiplyHigh by what Java 17 has: the client is compiled for it.
+        // Equivalent to Math.unsignedMultiplyHigh, which Java 17 lacks. The client is compiled for Java 17.
         return (int) (Math.multiplyHigh(hash, shards) + ((hash >> 63) & shards));
     }
 }

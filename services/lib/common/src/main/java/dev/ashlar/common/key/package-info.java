@@ -1,2 +1,2 @@
-/** Which shard a key belongs to. Pure functions; the answer never changes for a given number of shards. */
+/** Maps keys to shards. Pure functions; the shard of a key never changes for a given number of shards. */
 package dev.ashlar.common.key;

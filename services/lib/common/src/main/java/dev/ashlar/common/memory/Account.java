@@ -33,8 +33,9 @@ public final class Account {
      * Reserves an amount as soon as there is room. See {@link Resource} for who may wait. An amount above the size of the pool
      * is granted when no other large reservation is left.
      *
-     * @return completes on any thread, or fails with a {@link java.util.concurrent.TimeoutException} after {@code waitMs}.
-     *     Cancelling it leaves the queue; when {@code cancel} returns false, the caller still has to close the result
+     * @return completes on any thread, or fails with a {@link java.util.concurrent.TimeoutException} after
+     *     {@code waitMs}. Cancelling the future removes the request from the queue; when {@code cancel} returns false,
+     *     the caller still has to close the result
      */
     public CompletableFuture<Reservation> reserve(Resource resource, long amount, long waitMs) {
         Reservation reservation = empty(resource);
@@ -64,7 +65,7 @@ public final class Account {
         return hasRoom(resource, 1);
     }
 
-    /** Whether the pool has room for an amount, whoever waits. If not, stalled clients are evicted soon. */
+    /** Whether the pool has room for an amount, regardless of waiters. If not, stalled clients are evicted soon. */
     public boolean hasRoom(Resource resource, long amount) {
         return shares.get(resource).pool.hasRoom(empty(resource), amount);
     }
@@ -75,7 +76,7 @@ public final class Account {
         return share.pool.reserved(share);
     }
 
-    /** Most that this account may hold, however much room the pool has. */
+    /** Maximum that this account may hold, however much room the pool has. */
     public long max(Resource resource) {
         return shares.get(resource).max;
     }

@@ -15,7 +15,10 @@ import java.util.stream.Stream;
  * an {@link Account}, and {@link Pool} has the rules that keep the accounts fair. Thread-safe.
  */
 public final class Budget {
-    /** Largest reservation that is small: it never queues behind large ones, and may use the end of a pool. */
+    /**
+     * Largest reservation that counts as small. A small reservation never queues behind large ones, and may use the
+     * last eighth of a pool.
+     */
     public static final long SMALL_BYTES = 64 << 10;
 
     /** Largest response that needs no reservation in advance: the number of requests in flight bounds such responses. */
@@ -24,10 +27,10 @@ public final class Budget {
     /** Memory of a request that waits for admission, beside its body: its headers, its call and its timers. */
     public static final long QUEUED_REQUEST_BYTES = 3 << 10;
 
-    /** Time without progress after which a client has stopped reading or sending. */
+    /** Time without progress after which a client counts as stalled. */
     private static final Duration STALL = Duration.ofSeconds(5);
 
-    /** As many as the command queue of a leader holds. */
+    /** Requests in flight in all accounts together: as many as the command queue of a leader holds. */
     private static final int REQUESTS_MAX = 8_192;
 
     private static final int STREAMS_MAX = 20_000;
@@ -53,12 +56,15 @@ public final class Budget {
      * @param defaultRequests requests in flight of the keyspace {@code default}, by both APIs together
      */
     public record Sizes(long sessionBytes, long requestBytes, long responseBytes, int defaultRequests) {
-        /** A tenth, an eighth and a quarter of a heap. */
+        /** Default sizes: a tenth of the heap for sessions, an eighth for requests and a quarter for responses. */
         public static Sizes ofHeap(long heapBytes) {
             return new Sizes(heapBytes / 10, heapBytes / 8, heapBytes / 4, REQUESTS_MAX / 2);
         }
 
-        /** The own share of connections: three eighths of a heap, which leaves 15 % to the store and the garbage collector. */
+        /**
+         * Bytes dedicated to connections: three eighths of a heap, which leaves 15 % to the store and the garbage
+         * collector.
+         */
         long connectionBytes() {
             return responseBytes + responseBytes / 2;
         }
@@ -116,14 +122,14 @@ public final class Budget {
     }
 
     /**
-     * The account of a keyspace's messages between stores. Their deadline is running, so they must not queue behind a burst
-     * of the local clients. The keyspace must exist.
+     * The account of a keyspace's messages between stores. The sender's timeout is already running, so these messages
+     * must not queue behind a burst of the local clients. The keyspace must exist.
      */
     public Account peers(int keyspace) {
         return forwarded.computeIfAbsent(keyspace, first -> newAccount(Long.MAX_VALUE));
     }
 
-    /** The account of all clients that have not shown a right to use their keyspace. */
+    /** The account of all clients that are not authorized for their keyspace. */
     public Account anonymous() {
         return anonymous;
     }

@@ -11,14 +11,18 @@ import java.util.concurrent.atomic.LongAdder;
  * <ol>
  *   <li>Connections have a share of their own, which full pools do not reduce. Beyond it they borrow up to two thirds of each
  *       pool of bytes, while that pool has the room.
- *   <li>New connections are refused first, then the growth of large ones. So the clients that are connected go on.
+ *   <li>New connections are refused first, then the growth of large ones. So clients that are already connected keep
+ *       working.
  *   <li>Peers and probes may exceed the limit a little, so clients cannot shut them out.
  * </ol>
  *
- * <p>Thread-safe, and lock-free unless the loan changes.
+ * <p>Thread-safe, and lock-free unless the borrowed amount changes.
  */
 public final class ConnectionHeap {
-    /** A large connection leaves this part of the own share free, and a new one twice as much. Peers may overdraw it. */
+    /**
+     * Divides the connections' dedicated share to give the headroom. A large connection must leave the headroom free,
+     * and a new connection twice as much. Peers may exceed the limit by the headroom.
+     */
     private static final int HEADROOM_DIVISOR = 24;
 
     private final long ownBytes;
@@ -29,14 +33,14 @@ public final class ConnectionHeap {
     /** Written under the lock. */
     private volatile long borrowedBytes;
 
-    /** @param lenders in the order in which they are asked */
+    /** @param lenders the pools to borrow from, in order of preference */
     ConnectionHeap(long ownBytes, List<Pool> lenders) {
         this.ownBytes = ownBytes;
         this.headroomBytes = ownBytes / HEADROOM_DIVISOR;
         this.lenders = lenders;
     }
 
-    /** What one connection holds. Belongs to one thread at a time. */
+    /** The memory charged to one connection. Belongs to one thread at a time. */
     public final class Charge implements AutoCloseable {
         private long bytes;
         private boolean isClosed;
@@ -67,7 +71,10 @@ public final class ConnectionHeap {
             return true;
         }
 
-        /** Adds memory that has another bound, or gives memory back. Does nothing after {@link #close}. */
+        /**
+         * Adds memory without a check, because another limit bounds it, or releases memory. Does nothing after
+         * {@link #close}.
+         */
         public void add(long difference) {
             if (difference != 0 && !isClosed) {
                 bytes += difference;
@@ -107,7 +114,7 @@ public final class ConnectionHeap {
         return missing <= 0;
     }
 
-    /** The part of the loan that is needed neither by the connections nor as headroom. */
+    /** The borrowed bytes that are needed neither by the connections nor as headroom. */
     private long surplus() {
         return Math.min(borrowedBytes, -missing(2 * headroomBytes));
     }
@@ -127,7 +134,7 @@ public final class ConnectionHeap {
         return usedBytes.get();
     }
 
-    /** The own share with the largest loan. */
+    /** The connections' dedicated share, plus the most that they can borrow from the pools. */
     public long maxBytes() {
         return ownBytes + lenders.stream().mapToLong(Pool::lendable).sum();
     }

@@ -18,10 +18,10 @@ import java.util.concurrent.TimeUnit;
  * <ol>
  *   <li>The more an account holds, the more it must leave free. This is the dynamic threshold of shared-memory switches
  *       (Choudhury and Hahne, 1998): one account can use most of an idle pool, and an account that holds little finds room.
- *   <li>Large reservations leave an eighth of the pool to small ones, and small ones never queue behind them. The last sixteenth
- *       is for accounts that hold next to nothing.
+ *   <li>Large reservations leave an eighth of the pool to small ones, and small ones never queue behind them. The last
+ *       sixteenth is for accounts that hold less than {@link #little}.
  *   <li>Of the accounts that wait, the one that holds least is served first, and within an account the oldest request.
- *       Amounts up to a 32nd of the pool pass larger ones that do not fit yet.
+ *       Medium amounts, up to a 32nd of the pool, overtake larger ones that do not fit yet.
  *   <li>While the pool is short of room, reservations whose clients have stalled are evicted.
  * </ol>
  */
@@ -35,7 +35,7 @@ final class Pool {
     private static final int LITTLE_DIVISOR = 1_024;
 
     private final long capacity;
-    /** Amount below which an account holds next to nothing. */
+    /** Threshold, a 1,024th of the capacity, below which an account may use the last sixteenth of the pool. */
     private final long little;
 
     private final long stallNanos;
@@ -55,7 +55,7 @@ final class Pool {
     private long evicted;
     private boolean isCheckScheduled;
 
-    /** What one account holds of a pool. Guarded by the pool. */
+    /** The amount that one account holds of a pool. Guarded by the pool. */
     static final class Share {
         final Pool pool;
         final long max;
@@ -78,7 +78,10 @@ final class Pool {
                     .add(waiter);
         }
 
-        /** Removes a waiter. Its account goes behind the others that hold as much. */
+        /**
+         * Removes a waiter. Its account moves to the end of the order, so that accounts which hold the same amount take
+         * turns.
+         */
         void remove(Waiter waiter) {
             Share share = waiter.reservation().share;
             SequencedSet<Waiter> queue = queues.get(share);
@@ -145,7 +148,10 @@ final class Pool {
         return fits;
     }
 
-    /** Whether a medium amount stays behind a large one: an account that holds much more must not starve the waiter. */
+    /**
+     * Whether a medium amount must wait behind the next large waiter. An account that holds much more than the waiter's
+     * account must not starve that waiter.
+     */
     private boolean yieldsToLarge(Share share, long amount) {
         Waiter next = laneOf(amount) == medium ? large.next() : null;
         return next != null && share.held > next.reservation().share.held + capacity / SMALL_ONLY_DIVISOR;
@@ -194,7 +200,8 @@ final class Pool {
                     : free - amount >= (size + share.held) / SMALL_HEADROOM_DIVISOR;
         }
         long smallOnly = size / SMALL_ONLY_DIVISOR;
-        // The second case lets an amount of any size through, alone: a pool that is set too small slows requests down.
+        // The second condition grants an amount of any size when the pool is almost empty, so an undersized pool only
+        // slows requests down.
         return free - amount >= smallOnly + share.held / LARGE_HEADROOM_DIVISOR
                 || (amount > size / 2 && reserved <= smallOnly / 2 && (lent == 0 || amount <= size));
     }

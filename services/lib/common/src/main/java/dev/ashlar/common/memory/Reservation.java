@@ -61,7 +61,7 @@ public final class Reservation implements AutoCloseable {
         share.pool.watch(this, evict);
     }
 
-    /** Undoes {@link #evictWhenStalled}: the client has done its part. */
+    /** Undoes {@link #evictWhenStalled}, once the memory no longer waits for the client to read or send. */
     public void keep() {
         share.pool.unwatch(this);
     }
@@ -71,7 +71,7 @@ public final class Reservation implements AutoCloseable {
         progressNanos = System.nanoTime();
     }
 
-    /** Gives everything back. Further calls do nothing. */
+    /** Releases the whole amount. Further calls do nothing. */
     @Override
     public void close() {
         share.pool.close(this);

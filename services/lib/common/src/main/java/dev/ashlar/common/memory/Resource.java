@@ -3,8 +3,9 @@ package dev.ashlar.common.memory;
 /**
  * What clients reserve from the {@link Budget}. Each resource has a pool of its own.
  *
- * <p>One rule prevents deadlock: a task waits only for a resource that is declared below all resources it holds. So a request
- * may wait for {@link #RESPONSE_BYTES} while it holds its body, but a task that holds response bytes only tries for more.
+ * <p>One rule prevents deadlock: a task waits only for a resource that is declared below all resources it holds. So a
+ * request may wait for {@link #RESPONSE_BYTES} while it holds its body, but a task that holds response bytes may only
+ * try to reserve more, without waiting.
  */
 public enum Resource {
     /** Streams, and requests that wait for other clients. */
@@ -18,7 +19,10 @@ public enum Resource {
     SESSION_BYTES,
     /** Request bodies and their parsed form, until the request has been processed. */
     REQUEST_BYTES,
-    /** Requests in flight that wait for no other client. The HTTP port takes this first, without waiting, and passes waiters. */
+    /**
+     * Requests in flight that wait for no other client. The HTTP port reserves this resource first, never waits for it,
+     * and may overtake waiters.
+     */
     REQUESTS,
     /** Responses and event batches with all their copies, from before they are read until the client has received them. */
     RESPONSE_BYTES

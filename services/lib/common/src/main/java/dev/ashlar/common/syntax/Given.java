@@ -6,7 +6,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a command line gave to a command, by the last name of an option and the label of an argument. */
+/**
+ * The parsed options and arguments of a command. An option is looked up by its last (long) name, and an argument by its
+ * label.
+ */
 public final class Given {
     private final Syntax syntax;
     private final Map<String, List<String>> values = new HashMap<>();
@@ -29,7 +32,7 @@ public final class Given {
         others = List.copyOf(words);
     }
 
-    /** Words for another program, in their order. */
+    /** The words to pass on to another program, in their order; see {@link Syntax#passesOn()}. */
     public List<String> others() {
         return others;
     }
@@ -39,7 +42,7 @@ public final class Given {
         return values.containsKey(name);
     }
 
-    /** The value, the one that stands for it, or null. */
+    /** The value of an option or argument. If none was given, the option's default, or null. */
     public String text(String name) {
         String otherwise = known(name);
         List<String> all = values.get(name);
@@ -67,7 +70,7 @@ public final class Given {
         }
     }
 
-    /** A whole number that is given or has a value that stands for it. */
+    /** The value as an int. The value must have been given, or the option must have a default. */
     public int whole(String name) {
         long number = number(name);
         if (number != (int) number) {
@@ -89,7 +92,10 @@ public final class Given {
         return paths;
     }
 
-    /** What stands for it when it is not given. A name that the syntax does not have is a mistake of the command. */
+    /**
+     * Returns the default of an option, or null. Throws if the syntax does not declare the name, which is a bug in the
+     * command.
+     */
     private String known(String name) {
         Syntax.Option option = syntax.find(name);
         if (option != null) {

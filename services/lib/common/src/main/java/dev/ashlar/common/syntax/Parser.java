@@ -9,14 +9,14 @@ import java.util.Set;
  * Reads the words of a command line.
  *
  * <ol>
- *   <li>Options stand anywhere before {@code --}: {@code --ttl 30s}, {@code --ttl=30s}, {@code -o json},
- *       {@code -ojson}, and flags of one letter together. After it every word is an argument.
- *   <li>A word with a dash that is no option is refused, so that a mistake is not taken for a key. What no option can
- *       look like is an argument: a dash alone or before a blank, a negative number, and three dashes, with which
+ *   <li>Options may appear anywhere before {@code --}: {@code --ttl 30s}, {@code --ttl=30s}, {@code -o json},
+ *       {@code -ojson}, and combined one-letter flags. After {@code --} every word is an argument.
+ *   <li>A word with a dash that is no option is refused, so that a mistake is not taken for a key. A word that cannot
+ *       be an option is an argument: a dash alone or before a blank, a negative number, and three dashes, with which
  *       certificates and YAML begin.
  *   <li>An option of the command hides a common one of the same name.
- *   <li>An option with a value is given once. A common option may stand once more behind the name of the command, and
- *       wins there: an alias or a wrapper script puts its defaults in front.
+ *   <li>An option with a value is given once. A common option may be repeated after the name of the command, and the
+ *       later value wins: an alias or a wrapper script puts its defaults in front.
  * </ol>
  */
 public final class Parser {
@@ -27,7 +27,10 @@ public final class Parser {
     private final Given commonGiven;
     private final Given given;
     private final List<String> words = new ArrayList<>();
-    /** Options with a value on the side of the command's name that is being read. */
+    /**
+     * Options with a value that were seen so far. Cleared at the command's name, after which a common option may be
+     * repeated.
+     */
     private final Set<String> seen = new HashSet<>();
 
     private Parser(Syntax common, Syntax syntax) {
@@ -38,7 +41,7 @@ public final class Parser {
     }
 
     /**
-     * What was read.
+     * The result of parsing a command line.
      *
      * @param common options that every command has
      */
@@ -53,12 +56,12 @@ public final class Parser {
         return parser.given;
     }
 
-    /** Reads the words behind the name of a command. */
+    /** Reads the words after the name of a command. */
     public static Parsed parse(Syntax common, Syntax syntax, List<String> line) {
         return parse(common, syntax, List.of(), line);
     }
 
-    /** Reads the words in front of the name of a command, and those behind it. */
+    /** Reads the words before and after the name of a command. */
     public static Parsed parse(Syntax common, Syntax syntax, List<String> front, List<String> behind) {
         Parser parser = new Parser(common, syntax);
         List<String> line = new ArrayList<>(front);
@@ -71,7 +74,7 @@ public final class Parser {
         return new Parsed(parser.commonGiven, parser.given);
     }
 
-    /** Where the name of the command stands, or -1: behind common options, which may have values. */
+    /** Returns the index of the command's name, or -1. The name follows the common options and their values. */
     public static int command(Syntax common, List<String> line) {
         for (int i = 0; i < line.size(); i++) {
             String word = line.get(i);
@@ -113,7 +116,7 @@ public final class Parser {
         return word.matches("-[0-9.](?s:.*)|-Infinity|-NaN");
     }
 
-    /** Gives the number of further words that it took. */
+    /** Parses the long option at index {@code at}. Returns the number of following words that it consumed. */
     private int longOption(List<String> line, int at) {
         String word = line.get(at);
         int equals = word.indexOf('=');
@@ -215,7 +218,7 @@ public final class Parser {
         return near.isEmpty() ? "" : "is " + near + " meant?";
     }
 
-    /** The beginning of a word, which may be a value of any length. */
+    /** Truncates a word for an error message, since the word may be a value of any length. */
     private static String shown(String word) {
         return word.length() <= SHOWN_CHARS_MAX ? word : word.substring(0, SHOWN_CHARS_MAX) + "…";
     }

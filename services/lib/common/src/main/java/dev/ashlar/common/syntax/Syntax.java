@@ -8,18 +8,18 @@ import java.util.Map;
 /** The arguments and options of one command, with their help. Built by one thread. */
 public final class Syntax {
     /**
-     * A word by its place.
+     * A positional argument.
      *
-     * @param many whether it takes all words that are left
+     * @param many whether it takes all remaining words
      */
     public record Argument(String label, String help, boolean required, boolean many) {}
 
     /**
-     * A word that begins with a dash.
+     * An option: a word that begins with a dash.
      *
-     * @param names all of them; the last one is the name for {@link Given}
-     * @param label what its value is called; empty when it has none
-     * @param otherwise its value when it is not given, or null
+     * @param names all names of the option; the last one is the name for {@link Given}
+     * @param label name of its value in the help; empty for a flag
+     * @param otherwise the default value, or null
      * @param many whether it may be given more than once
      */
     public record Option(
@@ -52,19 +52,19 @@ public final class Syntax {
         return this;
     }
 
-    /** A word that must be there. */
+    /** Adds a required positional argument. */
     public Syntax argument(String label, String help) {
         arguments.add(new Argument(label, help, true, false));
         return this;
     }
 
-    /** A word that may be left out. */
+    /** Adds an optional positional argument. */
     public Syntax optional(String label, String help) {
         arguments.add(new Argument(label, help, false, false));
         return this;
     }
 
-    /** All words that are left, perhaps none. */
+    /** Adds a positional argument that takes all remaining words, which may be none. */
     public Syntax rest(String label, String help) {
         arguments.add(new Argument(label, help, false, true));
         return this;
@@ -87,14 +87,14 @@ public final class Syntax {
         return this;
     }
 
-    /** The last option must be given. */
+    /** Makes the most recently added option required. */
     public Syntax required() {
         Option last = options.remove(options.size() - 1);
         options.add(new Option(last.names, last.label, last.help, null, true, last.many));
         return this;
     }
 
-    /** What the last option is when it is not given. */
+    /** Sets the default value of the most recently added option. */
     public Syntax otherwise(String value) {
         Option last = options.remove(options.size() - 1);
         options.add(new Option(last.names, last.label, last.help, value, false, last.many));
@@ -102,15 +102,17 @@ public final class Syntax {
     }
 
     /**
-     * What to do here instead of an option that other programs have; {@code name} is without its dashes, of which they
-     * write one or two.
+     * Adds a hint for users who type an option of another program: {@code instead} says what to do here. {@code name}
+     * has no dashes, since other programs write one or two.
      */
     public Syntax habit(String name, String instead) {
         habits.put(name, instead);
         return this;
     }
 
-    /** Words that are not known here are another program's: they are kept for it as they are. */
+    /**
+     * Makes the parser keep unknown options and all arguments unchanged, for another program; see {@link Given#others}.
+     */
     public Syntax passesOn() {
         passesOn = true;
         return this;
@@ -151,7 +153,7 @@ public final class Syntax {
         return footer;
     }
 
-    /** What {@link #habit} says of an option that is not known here, or the empty text. */
+    /** Returns the {@link #habit} hint for an unknown option, or the empty string. */
     String instead(String option) {
         return habits.getOrDefault(option.replaceFirst("^-{1,2}", ""), "");
     }

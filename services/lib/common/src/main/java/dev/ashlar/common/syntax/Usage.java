@@ -9,7 +9,7 @@ public final class Usage {
 
     private Usage() {}
 
-    /** One line: how the command is written. */
+    /** Returns the usage line (synopsis) of a command. */
     public static String line(Syntax syntax) {
         StringBuilder line = new StringBuilder("Usage: ashlar ").append(syntax.name());
         if (!syntax.options().isEmpty() || syntax.isPassingOn()) {
@@ -27,7 +27,7 @@ public final class Usage {
         return line.toString();
     }
 
-    /** Everything about a command. */
+    /** Returns the full help of a command. */
     public static String of(Syntax syntax) {
         StringBuilder text = new StringBuilder();
         wrap(text, syntax.header(), 0);
@@ -60,7 +60,7 @@ public final class Usage {
         }
     }
 
-    /** A word on the left, what it is on the right. */
+    /** Appends a row of the help: a name in the left column, and its description in the right column. */
     public static void entry(StringBuilder text, String left, String help) {
         text.append("  ").append(left);
         if (left.length() > LEFT_CHARS - 4) {

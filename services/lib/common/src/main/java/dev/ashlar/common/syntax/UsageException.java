@@ -11,7 +11,7 @@ public final class UsageException extends RuntimeException {
         this.syntax = syntax;
     }
 
-    /** Of the command that was meant. */
+    /** The syntax of the command that the user tried to run. */
     public Syntax syntax() {
         return syntax;
     }

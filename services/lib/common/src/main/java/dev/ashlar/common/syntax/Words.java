@@ -3,15 +3,15 @@ package dev.ashlar.common.syntax;
 import java.util.Arrays;
 import java.util.List;
 
-/** Words that look alike. */
+/** Suggests a correction for a mistyped word. */
 public final class Words {
     private static final int STEPS_MAX = 2;
 
     private Words() {}
 
     /**
-     * The word that was probably meant, or the empty text: it begins so, has the same letters, or is at most two
-     * letters away.
+     * Returns the word that was probably meant, or the empty string. A candidate begins with the typed text, is an
+     * anagram of it, or is within an edit distance of two.
      */
     public static String nearest(String typed, List<String> words) {
         String nearest = "";
@@ -28,14 +28,14 @@ public final class Words {
         return nearest;
     }
 
-    /** The same for two words whose letters are in another order. */
+    /** Returns the letters of a word in sorted order, which is equal for anagrams. */
     private static String letters(String word) {
         char[] letters = word.toCharArray();
         Arrays.sort(letters);
         return new String(letters);
     }
 
-    /** Letters to put in, take out or replace (Levenshtein). */
+    /** Levenshtein distance: the number of letters to insert, delete or replace. */
     private static int steps(String from, String to) {
         int[] row = new int[to.length() + 1];
         for (int j = 0; j <= to.length(); j++) {
