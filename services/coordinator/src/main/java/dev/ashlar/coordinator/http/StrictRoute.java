@@ -45,7 +45,10 @@ public class StrictRoute {
         strict(router, "/v1/finalize", READ + ", " + ORDER);
     }
 
-    /** A call whose answer is long: {@code HEAD} ends here, before anything of it is made. */
+    /**
+     * Registers a call with a long, streamed response. A {@code HEAD} request gets only the headers, before any of the
+     * body is produced.
+     */
     private static void stream(Router router, String path, String type, String... parameters) {
         checked(router, path, READ, parameters);
         router.head(path).order(AccessFilter.ORDER + 2).handler(routing -> routing.response()
@@ -53,7 +56,7 @@ public class StrictRoute {
                 .end());
     }
 
-    /** A call whose answer is one JSON document. */
+    /** Registers a call whose response is one JSON document. */
     private static void strict(Router router, String path, String methods, String... parameters) {
         checked(router, path, methods, parameters);
         router.route(path).order(AccessFilter.ORDER + 2).handler(routing -> {

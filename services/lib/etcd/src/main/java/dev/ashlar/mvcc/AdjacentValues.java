@@ -12,15 +12,15 @@ import dev.ashlar.etcd.proto.KeyVersion;
  * adjacent, so one scan replaces a lookup for each.
  */
 final class AdjacentValues implements Table.LazyVisitor {
-    /** A scan of fewer rows costs more than their lookups. */
+    /** Fewest adjacent rows that are read by a scan. A scan of fewer rows costs more than their lookups. */
     private static final int RUN_MIN = 8;
 
     private static final int REVISION_GAP_MAX = 2;
 
-    /** A larger value has a block of the database to itself, so a scan saves little. */
+    /** Largest value that is read by a scan. A larger value has a database block to itself, so a scan saves little. */
     private static final int VALUE_BYTES_MAX = 8 << 10;
 
-    /** What a step to the next row costs, in bytes that could be copied meanwhile. */
+    /** Cost of advancing the scan by one row, expressed as the bytes that could be copied in the same time. */
     private static final int STEP_BYTES = 4 << 10;
 
     private static final byte[] NOTHING = {};
@@ -30,7 +30,7 @@ final class AdjacentValues implements Table.LazyVisitor {
         void accept(int position, Table.Value row) throws IOException;
     }
 
-    /** The place of a change, and the position of its key in the list. */
+    /** The revision and number of a change, and the position of its key in the list. */
     private record Wanted(long revision, int change, int position) {}
 
     private final List<Wanted> run;
@@ -38,7 +38,9 @@ final class AdjacentValues implements Table.LazyVisitor {
     private final Receiver receiver;
     private int next;
 
-    /** The scan ends when other rows have cost more than the wanted ones. */
+    /**
+     * Cost that the scan may still spend on unwanted rows. The scan ends when they have cost more than the wanted rows.
+     */
     private long creditBytes = RUN_MIN * STEP_BYTES;
 
     private AdjacentValues(List<Wanted> run, RowKeys rows, Receiver receiver) {
@@ -47,7 +49,10 @@ final class AdjacentValues implements Table.LazyVisitor {
         this.receiver = receiver;
     }
 
-    /** Passes the rows of some keys to the receiver. The caller looks the others up. */
+    /**
+     * Passes to the receiver the rows that lie in runs of adjacent rows. The caller looks up the rows of the other
+     * keys.
+     */
     static void read(Table table, RowKeys rows, List<KeyVersion> keys, Receiver receiver) throws IOException {
         List<Wanted> wanted = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {

@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 
 /**
- * Answer to a request.
+ * Response to a request.
  *
- * @param answer without the header, which the caller writes
+ * @param answer the response message without its header, which the caller writes
  * @param revision revision of the keyspace after the request
  * @param encodedKvs the field {@code kvs} of a range response, if {@link Keyspace#list} has left it out of the message
  */

@@ -2,7 +2,10 @@ package dev.ashlar.mvcc;
 
 import dev.ashlar.etcd.proto.KeyVersion;
 
-/** Cache for the rows that have the values of a list, as one view of a keyspace sees it. A version has the size of its row. */
+/**
+ * Cache of the change rows that hold the values of a list, valid for one view of a keyspace. A {@link KeyVersion}
+ * records the size of its change row.
+ */
 public interface CachedChanges {
     CachedChanges NONE = new CachedChanges() {
         @Override

@@ -4,8 +4,9 @@ package dev.ashlar.mvcc;
  * Request for one page of a keyspace's changes.
  *
  * @param revision first revision
- * @param change where in that revision the page begins: 0, or {@link Changes#nextChange} of the page before
- * @param prevKv whether each event has the key as it was before
+ * @param change number of the change in that revision at which the page begins: 0, or {@link Changes#nextChange} of the
+ *     page before
+ * @param prevKv whether each event has the key's previous version
  * @param bytesMax limit for {@link Changes#bytes}
  * @param isStrict whether the page is empty when the first revision does not fit. Otherwise the page has a part of that
  *     revision: at least one event, whatever its size

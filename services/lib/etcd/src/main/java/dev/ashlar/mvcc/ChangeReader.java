@@ -13,10 +13,13 @@ import dev.ashlar.etcd.proto.KeyspaceCounters;
 
 /** Reader of a keyspace's changes for watches. Belongs to the thread that may use the table. */
 final class ChangeReader {
-    /** The key of a change ends with its revision and its number. */
+    /** Length of the end of a change's row key, which holds the revision and the change's number within it. */
     private static final int PLACE_BYTES = Long.BYTES + Integer.BYTES;
 
-    /** A change with its place. The first change after a page is not parsed, and is null. */
+    /**
+     * A change with its revision and number. {@code change} is null for the first change after a page, which is not
+     * parsed.
+     */
     private record Row(long revision, int number, KeyChange change) {}
 
     private final Table table;
@@ -46,7 +49,7 @@ final class ChangeReader {
             }
             events.add(event);
         }
-        // A copy has the keys of its base revision, but not the changes that made it.
+        // A keyspace copied from etcd has the keys of its base revision, but not the changes up to that revision.
         long first = counters.hasCopy() ? counters.getCopy().getBase() + 1 : 0;
         long compacted = Math.max(first, counters.getCompacted());
         boolean isUncleaned = counters.getCleaning() && counters.getCleanedTo().isEmpty();
@@ -58,7 +61,10 @@ final class ChangeReader {
         return Changes.before(next.revision(), next.number(), events, query, compacted, intact);
     }
 
-    /** The changes that may fit into the page, and the first one after them. The rest of a revision is a page of its own. */
+    /**
+     * The changes that may fit into the page, and the first one after them. A page that begins in the middle of a
+     * revision contains no later revision.
+     */
     private List<Row> scan(ChangeQuery query) throws IOException {
         List<Row> found = new ArrayList<>();
         long[] bytes = new long[1];

@@ -106,7 +106,10 @@ final class ChangedRows {
         }
     }
 
-    /** Rows have binary numbers in their keys, of which many share a hash by the JDK's small multiplier. */
+    /**
+     * Hashes with a large multiplier. Row keys contain binary numbers, many of which collide under the small multiplier
+     * of the JDK's hash.
+     */
     private static int hash(byte[] key) {
         int hash = 1;
         for (byte next : key) {

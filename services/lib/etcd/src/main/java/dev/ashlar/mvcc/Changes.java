@@ -9,7 +9,8 @@ import dev.ashlar.etcd.proto.Event;
  *
  * @param events in their order
  * @param to last revision of which no changes are left to read
- * @param nextChange where the revision after {@code to} goes on; 0 unless the events are a part of it
+ * @param nextChange number of the next unread change in the revision after {@code to}; 0 unless the events are a part
+ *     of that revision
  * @param compacted lowest revision that can be read; 0 when nothing was compacted
  * @param intact lowest revision from which no change was deleted; below {@code compacted} until the {@link Cleaner} begins
  */
@@ -18,9 +19,10 @@ public record Changes(List<Event> events, long to, int nextChange, long compacte
     static final long EVENT_OVERHEAD_BYTES = 200;
 
     /**
-     * The page that ends before a change, or before the revision of that change if it has an earlier one.
+     * Returns the page that ends before the given revision. If the page has no events of an earlier revision and the
+     * query is not strict, the page ends within the given revision, before the given change.
      *
-     * @param events all from the beginning of the page up to that change
+     * @param events all events from the beginning of the page up to that change
      */
     static Changes before(
             long revision, int change, List<Event> events, ChangeQuery query, long compacted, long intact) {
@@ -33,7 +35,7 @@ public record Changes(List<Event> events, long to, int nextChange, long compacte
                 : new Changes(List.copyOf(events.subList(0, whole)), revision - 1, 0, compacted, intact);
     }
 
-    /** Whether the revision of the events has more of them. */
+    /** Whether the events are only a part of their revision, so that the next page continues that revision. */
     public boolean isPartial() {
         return nextChange > 0;
     }

@@ -10,12 +10,12 @@ import com.google.protobuf.ByteString;
 import dev.ashlar.etcd.proto.KeyVersion;
 
 /**
- * Deletion of versions that no read can reach after a compaction: those that were replaced at or before the compacted
- * revision, and deletions before it. A watch from that revision on still gets a deletion at it.
- * One step looks at a bounded number of rows.
+ * Garbage collection of the versions that no read can reach after a compaction: those that were replaced at or before
+ * the compacted revision, and deletions before it. A watch from that revision on still gets a deletion made at that
+ * revision. One step looks at a bounded number of rows.
  *
- * <p>A version that the history of {@code /v1/kv} may still refer to only stops counting for the quota. The cleaning after a
- * later compaction deletes it. Applying thread only.
+ * <p>A version that the history of {@code /v1/kv} may still refer to is kept, but no longer counts towards the quota.
+ * The cleaning after a later compaction deletes that version. Applying thread only.
  */
 final class Cleaner {
     private static final int ROWS_MAX = 2_000;
@@ -73,7 +73,10 @@ final class Cleaner {
         return freedBytes;
     }
 
-    /** Deletions, and versions that data format 3 has replaced, do not say what followed them. */
+    /**
+     * Returns the revision at which a version was replaced. Tombstones, and versions replaced under data format 3, do
+     * not record that revision, so it is taken from the key's next version.
+     */
     private long replacedAt(Old old, Optional<Old> next) throws IOException {
         if (old.version().getReplacedAt() != 0) {
             return old.version().getReplacedAt();

@@ -13,7 +13,7 @@ import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
 
-/** Measures the work that commands would cause on a view of their keyspace, without applying them. One thread. */
+/** Measures the work that commands would cause on a view of their keyspace, without applying them. Not thread-safe. */
 public final class CommandMeter {
 
     /** Memory for the rows that one step of cleaning deletes. */
@@ -49,7 +49,7 @@ public final class CommandMeter {
         return false;
     }
 
-    /** The keys that the first log entry of a lease's end deletes. */
+    /** Measures the keys that the first log entry of a lease's revocation or expiry deletes. */
     public DeletionSize ofLease(KeyspaceCommand end) throws IOException {
         DeletionSize size = new DeletionSize();
         StepLimit limit = new StepLimit(MvccKeyspace.REVOKED_KEYS_MAX, MvccKeyspace.REVOKED_BYTES_MAX);
@@ -61,10 +61,11 @@ public final class CommandMeter {
     }
 
     /**
-     * The keys in the range deletions of a command; empty if they exceed {@code bytesMax}, or the keys that a command may
-     * delete.
+     * Measures the keys in the range deletions of a command; empty if they exceed {@code bytesMax}, or the number of
+     * keys that a command may delete.
      *
-     * @param isExact whether the command will meet the keys of this view. Otherwise all branches of a transaction count
+     * @param isExact whether the command will be applied to exactly the keys of this view. Otherwise all branches of a
+     *     transaction count
      */
     public Optional<DeletionSize> ofRanges(KeyspaceCommand command, boolean isExact, long bytesMax) throws IOException {
         DeletionSize size = new DeletionSize();
@@ -84,12 +85,12 @@ public final class CommandMeter {
             }
             return Optional.of(size);
         } catch (EtcdException refused) {
-            // Any other refusal is that of a compare, which applying repeats before it deletes a key.
+            // Any other error comes from a compare. Applying the command meets the same error before it deletes a key.
             return refused.error() == EtcdError.TOO_MANY_KEYS ? Optional.empty() : Optional.of(size);
         }
     }
 
-    /** The deleted ranges, with each key in one of them. */
+    /** The ranges that the steps delete, merged so that they do not overlap. */
     private static List<KeyRange> disjointDeletions(List<RequestOp> steps) {
         List<KeyRange> ranges = steps.stream()
                 .map(RequestOp::getRequestDeleteRange)
@@ -118,7 +119,10 @@ public final class CommandMeter {
                 : end.getLeaseExpiry().getLease();
     }
 
-    /** The keys that a light command may change, apart from those in ranges, as far as {@link #cleaningBytes} needs them. */
+    /**
+     * The keys that a command may change, apart from those in range deletions. Of a lease's keys, returns only as many
+     * as {@link #cleaningBytes} needs.
+     */
     public List<ByteString> changedKeys(KeyspaceCommand command) throws IOException {
         if (endsLease(command)) {
             return keyspace.leases.keys(lease(command), (int) MvccKeyspace.CLEANING_DEBT_MAX);
@@ -132,8 +136,9 @@ public final class CommandMeter {
     }
 
     /**
-     * A command's part in the memory of cleaning. While a keyspace is being cleaned, its writes pay for steps by the size of
-     * the values that they replace, so an entry of small puts may cause hundreds of steps.
+     * Estimates a command's share of the memory that cleaning steps need. While a keyspace is being cleaned, its writes
+     * trigger cleaning steps in proportion to the size of the values that they replace, so an entry of small puts may
+     * cause hundreds of steps.
      */
     public long cleaningBytes(List<ByteString> changedKeys, int commandBytes) throws IOException {
         long debt = Revision.debtOf(commandBytes) - 1L;

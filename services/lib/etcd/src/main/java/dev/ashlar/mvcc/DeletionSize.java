@@ -5,16 +5,18 @@ import com.google.protobuf.ByteString;
 /** The rows that deleting keys writes, all of which are in memory until their log entry is written. Not thread-safe. */
 public final class DeletionSize {
     /**
-     * Limit for the deletions of one command, which the leader checks before it proposes the command. Release 0.2.0 holds
-     * each row three times, so it cannot apply more either. Applying never checks the limit: results must not depend on
-     * the heap of a replica.
+     * The deletions of one command may take the heap divided by this number. The leader checks that limit before it
+     * proposes the command. Release 0.2.0 holds each row three times, so it cannot apply more either. Applying never
+     * checks the limit: results must not depend on the heap of a replica.
      */
     private static final int HEAP_SHARE = 3;
 
-    /** A deleted key is in its change, in the tombstone of its newest version, and in two older versions. */
+    /**
+     * Rows that contain a deleted key: its change, the deletion of its newest version's row, and two older versions.
+     */
     private static final int ROWS_PER_KEY = 4;
 
-    /** What these rows have beside the key. */
+    /** Bytes that the rows of one deleted key take in addition to the copies of the key. */
     private static final int OTHER_BYTES = 128;
 
     private int keys;

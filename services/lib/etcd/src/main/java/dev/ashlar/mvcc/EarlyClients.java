@@ -10,8 +10,8 @@ import com.google.protobuf.ByteString;
 import dev.ashlar.etcd.proto.KeyVersion;
 
 /**
- * What clients have left in a keyspace that they reached before its restore: leases, keys that expire, and the history of
- * both. None of it blocks the restore, as long as one log entry can clear it away. Applying thread only.
+ * Data that clients wrote to a keyspace before its restore began: leases, keys that expire, and the history of both.
+ * None of it blocks the restore, as long as one log entry can clear it away. Applying thread only.
  */
 final class EarlyClients {
     private static final int KEYS_MAX = 10_000;
@@ -30,7 +30,10 @@ final class EarlyClients {
         this.keyspace = keyspace;
     }
 
-    /** Looks at a keyspace. Empty if it has a key that does not expire, or too much of the rest. */
+    /**
+     * Inspects a keyspace. Returns empty if the keyspace has a key that does not expire, or more keys, leases or
+     * history than one log entry may clear.
+     */
     static Optional<EarlyClients> of(Keyspace keyspace) throws IOException {
         EarlyClients early = new EarlyClients(keyspace);
         keyspace.versions.newestIn(new KeyRange(ZERO, ZERO), early::add);
@@ -56,8 +59,8 @@ final class EarlyClients {
     }
 
     /**
-     * Ends all leases with their keys, forgets the history, and marks the keyspace as being restored. Keys with a ttl stay,
-     * as new writes: the revisions of the backup may be the same as theirs.
+     * Ends all leases with their keys, forgets the history, and marks the keyspace as being restored. Keys with a ttl
+     * are kept but written again, because their old revisions may collide with those of the backup.
      */
     void beginRestore(Sequencer sequencer) throws IOException {
         List<Versions.Found> kept =
@@ -96,7 +99,10 @@ final class EarlyClients {
                 .build();
     }
 
-    /** A change whose value the history of {@code /v1/kv} may refer to stays, and no longer counts for the quota. */
+    /**
+     * Deletes all older versions and their changes. A change whose value the history of {@code /v1/kv} may refer to is
+     * kept, but no longer counts towards the quota.
+     */
     private void forgetHistory(Sequencer sequencer) throws IOException {
         for (Older old : older(new StepLimit(Integer.MAX_VALUE, Long.MAX_VALUE))) {
             KeyVersion version = old.version();

@@ -18,15 +18,16 @@ import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.etcd.proto.SavedLease;
 
 /**
- * The restore of a keyspace from a running etcd, in the steps that {@code ashlar migrate} sends. The keyspace is closed as during
- * any {@link KeyspaceRestorer}, and keeps its own revision until the cutover.
+ * The restore of a keyspace from a running etcd, in the steps that {@code ashlar migrate} sends. The keyspace refuses
+ * clients as during any restore by {@link KeyspaceRestorer}, and keeps its own revision until the cutover.
  *
  * <ol>
  *   <li>The copy has the keys as they were at a <em>base revision</em>, and every later change with its history. A key arrives
  *       before its first change; otherwise keys and changes may alternate.
- *   <li>A change must continue the copy: no revision is missing, and its key gets the version and the creation that it has in
- *       etcd. So a comparison of both sides stays valid while further changes arrive.
- *   <li>A step names the position that it continues, and does nothing at another one. So it may come twice, or late.
+ *   <li>A change must continue the copy: no revision is missing, and its key gets the version and the create revision
+ *       that it has in etcd. So a comparison of both sides stays valid while further changes arrive.
+ *   <li>A step names the position that it continues, and does nothing if the copy is at another position. So a
+ *       duplicate or delayed step is harmless.
  * </ol>
  *
  * <p>Applying thread only.
@@ -74,7 +75,8 @@ final class EtcdCopy {
             return progress().getDiscarding() ? CopyStatus.State.DISCARDING : CopyStatus.State.COPYING;
         }
         boolean isCopy = keyspace.counters.hasCopy() && progress().getSource() == source;
-        // The copy of an empty etcd is empty too. Otherwise clients have emptied the keyspace for another migration.
+        // A finished copy of an empty etcd has no keys, but must not count as EMPTY. A copy that has changed since its
+        // cutover and has no keys was emptied by clients for another migration.
         boolean isUnchanged =
                 isCopy && keyspace.revision() == progress().getPosition().getRevision();
         if (!isUnchanged && emptyKeyspace().isPresent()) {
@@ -83,7 +85,10 @@ final class EtcdCopy {
         return isCopy ? CopyStatus.State.CUT_OVER : CopyStatus.State.IN_USE;
     }
 
-    /** The history that clients have left, if they have left nothing else. */
+    /**
+     * Returns the history that clients have left, if the keyspace has nothing else: no keys, leases, users, roles or
+     * unfinished restore.
+     */
     private Optional<EarlyClients> emptyKeyspace() throws IOException {
         boolean isUsed = keyspace.isBeingRestored()
                 || keyspace.leaseCount(1) > 0
@@ -147,7 +152,10 @@ final class EtcdCopy {
         keyspace.counters = writes.commit(keyspace.counters).setCopy(next).build();
     }
 
-    /** Writes a key of the base revision, unless it is there. etcd does not tell the number of its change, so any free one does. */
+    /**
+     * Writes a key of the base revision, unless the key exists. etcd does not report the number of a change within its
+     * revision, so any free number is used.
+     */
     private void insert(KeyValue key, Revision writes, CopyProgress.Builder next) throws IOException {
         if (key.getKey().isEmpty()
                 || key.getVersion() < 1
@@ -182,7 +190,7 @@ final class EtcdCopy {
         position.setChanges(position.getChanges() + 1);
     }
 
-    /** Whether etcd can have made this change to this version. */
+    /** Whether etcd can have made this change to a key whose newest version was {@code before}. */
     private static boolean follows(Event change, Optional<KeyVersion> before) {
         if (change.getType() == Event.EventType.DELETE) {
             return before.isPresent();
@@ -194,7 +202,7 @@ final class EtcdCopy {
                         == before.map(KeyVersion::getCreateRevision).orElse(after.getModRevision());
     }
 
-    // ---- The two ends
+    // ---- Cutover and discard
 
     private void cutOver(CopyStep step, long nowMs) throws IOException {
         if (!isContinuedBy(step) || keyspace.leaseCount(Integer.MAX_VALUE) != step.getLeaseCount()) {
@@ -245,7 +253,7 @@ final class EtcdCopy {
                 .build();
     }
 
-    /** Returns whether there were any. */
+    /** Deletes the next batch of keys. Returns whether there were any. */
     private boolean discardKeys() throws IOException {
         List<ByteString> keys = new ArrayList<>();
         StepLimit limit = new StepLimit(DISCARDED_ROWS_MAX, DISCARDED_KEY_BYTES_MAX);
@@ -267,7 +275,7 @@ final class EtcdCopy {
         return true;
     }
 
-    /** Returns whether there were any. */
+    /** Deletes the next batch of older versions, with their changes. Returns whether there were any. */
     private boolean discardOlderVersions() throws IOException {
         RowKeys rows = keyspace.rows;
         ByteString last = keyspace.counters.getCleanedTo();

@@ -2,7 +2,7 @@ package dev.ashlar.mvcc;
 
 import java.io.Serial;
 
-/** Refusal of a request. Nothing was changed. It has no stack trace, since it is an ordinary answer. */
+/** Refusal of a request. Nothing was changed. It has no stack trace, since it is an expected error response. */
 public final class EtcdException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

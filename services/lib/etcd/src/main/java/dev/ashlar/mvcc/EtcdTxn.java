@@ -49,7 +49,7 @@ public final class EtcdTxn {
     private final Keyspace keyspace;
     private final Versions versions;
     private final Writes revision;
-    /** Whether the compares held, of each transaction in the order in which they are reached. */
+    /** Whether the compares held, for the transaction and each nested one, in the order of execution. */
     private final Queue<Boolean> branches = new ArrayDeque<>();
 
     private EtcdTxn(Keyspace keyspace, Versions versions, Writes revision) {
@@ -141,7 +141,10 @@ public final class EtcdTxn {
         return !all.isEmpty() || holdsWithoutKey(compare);
     }
 
-    /** Keeps no key in memory. It visits all keys even after a mismatch, since their number decides whether a command is refused. */
+    /**
+     * Evaluates a compare on every key of a range, without keeping the keys in memory. Visits all keys even after a
+     * mismatch, since their number decides whether a command is refused.
+     */
     private boolean holdsForAll(Compare compare, KeyRange range) throws IOException {
         Set<Boolean> results = new HashSet<>();
         versions.newestIn(range, found -> {

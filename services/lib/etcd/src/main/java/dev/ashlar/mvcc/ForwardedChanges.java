@@ -12,8 +12,8 @@ import dev.ashlar.etcd.proto.ResponseHeader;
 /** Encoding of pages of changes between stores. Either side may run version 0.1, which knows only whole revisions. */
 public final class ForwardedChanges {
     /**
-     * Limit for a revision that comes from a store of version 0.1, or goes to one. It is held whole, and far below the 64 MiB
-     * beyond which that version leaves out previous values.
+     * Limit for a revision that comes from a store of version 0.1, or goes to one. Such a revision is held in memory
+     * whole. The limit is far below the 64 MiB beyond which that version leaves out previous values.
      */
     public static final int WHOLE_BYTES_MAX = 16 << 20;
 
@@ -60,7 +60,10 @@ public final class ForwardedChanges {
         }
     }
 
-    /** The page of a query, out of whole revisions. The changes of a revision are numbered without gaps. */
+    /**
+     * Cuts the page for a query out of the whole revisions that version 0.1 sends. Relies on the changes of a revision
+     * being numbered without gaps.
+     */
     private static Changes cut(ChangeQuery query, Changes whole) {
         List<Event> events = whole.events();
         int begin = 0;

@@ -3,7 +3,7 @@ package dev.ashlar.mvcc;
 import com.google.protobuf.ByteString;
 
 /**
- * Keys of a request, as etcd names them.
+ * The key range of a request, in etcd's notation.
  *
  * @param key lowest key
  * @param end first key above the range; empty for {@code key} alone, one zero byte for no upper bound
@@ -44,7 +44,7 @@ public record KeyRange(ByteString key, ByteString end) {
         return new KeyRange(last.concat(ZERO), end);
     }
 
-    /** Lowest row of a kind that sorts by keys. */
+    /** The lowest row key of this range, among the rows of a kind that is sorted by key. */
     byte[] low(RowKeys rows, byte kind) {
         return rows.from(kind, key);
     }

@@ -8,15 +8,16 @@ import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
 
 /**
- * Read of one key from rows that commands change meanwhile, which saves a view. A version that is still the newest after a
- * revision was written, and is not younger than that revision, was the newest at that revision.
+ * Read of one key from the live rows, which commands change concurrently. This avoids the cost of opening a view. The
+ * result is consistent: if a version is still the newest after a revision was written, and is not later than that
+ * revision, then it was the newest at that revision.
  */
 public final class KeyRead {
     private KeyRead() {}
 
     /**
-     * Answers a range at a revision whose rows were written before this call. Returns empty when only a view can tell the
-     * answer: the key is missing or has changed since, or the request asks for more than its newest version.
+     * Serves a range request at a revision whose rows were written before this call. Returns empty when the request
+     * needs a view: the key is missing or has changed since, or the request asks for more than its newest version.
      */
     public static Optional<Applied> at(long revision, Table table, int keyspace, RangeRequest request)
             throws IOException {

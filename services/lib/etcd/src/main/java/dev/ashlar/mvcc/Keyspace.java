@@ -42,7 +42,10 @@ public class Keyspace {
 
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
     private static final long SECOND_MS = 1_000;
-    /** What a lease, or a key of a lease beside its bytes, counts in a list. */
+    /**
+     * Bytes of overhead that the read budget counts for each key in the list of a lease's keys. A listed lease counts
+     * twice as much.
+     */
     private static final int LISTED_BYTES = 16;
 
     /** The rows with the changes of the present command. */
@@ -105,7 +108,7 @@ public class Keyspace {
         return counters.getCompacted();
     }
 
-    /** Whether a {@link Cleaning} has rows to look at, or keys of a lease to delete. */
+    /** Whether a {@link Cleaning} command has rows to scan, or keys of a lease to delete. */
     public boolean needsCleaning() {
         return counters.getCleaning() || isRevoking();
     }
@@ -115,12 +118,12 @@ public class Keyspace {
         return counters.hasRevocation();
     }
 
-    /** Whether {@code /v1/kv} has the same keys, or is about to have them. */
+    /** Whether {@code /v1/kv} shares the keys of this keyspace, or its keys are being migrated into it. */
     public boolean isJoined() {
         return counters.getJoin() != JoinState.SEPARATE;
     }
 
-    /** Whether {@code /v1/kv} may still have other keys. */
+    /** Whether the keys of {@code /v1/kv} are still being migrated into this keyspace, so that some may be missing. */
     public boolean isJoining() {
         return counters.getJoin() == JoinState.JOINING;
     }
@@ -155,7 +158,10 @@ public class Keyspace {
         return (limit.isReached() ? count : count.clearLastKey()).build();
     }
 
-    /** The keys of a copy after a key, before or after its cutover. */
+    /**
+     * Returns the status of a copy from etcd, with its next keys after {@code last}. Works before and after the
+     * cutover.
+     */
     public Applied copied(ByteString last) throws IOException {
         CopyStatus.Builder status = CopyStatus.newBuilder();
         if (counters.hasCopy() && !counters.getCopy().getDiscarding()) {
@@ -167,7 +173,7 @@ public class Keyspace {
     }
 
     /**
-     * Returns what a backup has of this keyspace, part by part.
+     * Returns the next part of this keyspace's rows for a backup.
      *
      * @param last last row of the previous part; empty for the first part
      * @return an empty list at the end, and for a keyspace that nobody has changed
@@ -184,14 +190,14 @@ public class Keyspace {
                 && readAuth().equals(AuthRow.getDefaultInstance());
     }
 
-    /** The next keys in their order, about a mebibyte of them; empty at the end. */
+    /** The keys after {@code last} in key order, about a mebibyte of them; empty at the end. */
     public List<KeyValue> keysAfter(ByteString last) throws IOException {
         return versions.values(new SavedRows(versions, leases, counters).keysAfter(last));
     }
 
     // ---- Reads
 
-    /** Makes long reads of a view fail once nobody waits for their response. */
+    /** Makes long reads of a view fail once {@code isAbandoned} reports that no client waits for the response. */
     public Keyspace until(BooleanSupplier isAbandoned) {
         budget.stopWhen(isAbandoned);
         return this;
@@ -209,7 +215,10 @@ public class Keyspace {
         return this;
     }
 
-    /** Makes {@link #list} share the counts of ranges with other views, whose revisions have the same keys. */
+    /**
+     * Makes {@link #list} share the key counts of ranges with other views. All these views must have the same keys at
+     * the same revision.
+     */
     public Keyspace countedBy(RangeCounts shared) {
         counts = shared;
         return this;
@@ -255,7 +264,7 @@ public class Keyspace {
                 .at(rows.keyspace(), request.getRevision() > 0 ? request.getRevision() : revision());
     }
 
-    /** Serves a range with its first keys; see {@link RangeRead#part}. */
+    /** Serves only the first keys of a range; see {@link RangeRead#part}. */
     public Applied part(RangeRequest request) throws IOException {
         checkThatOpen();
         check(request);
@@ -327,7 +336,7 @@ public class Keyspace {
                 .build());
     }
 
-    /** Checksum of the keys as they are. */
+    /** Checksum of the keys at the current revision. */
     public Applied hash() throws IOException {
         return answered(HashResponse.newBuilder()
                 .setHash(hashAt(counters.getRevision()))
@@ -336,7 +345,7 @@ public class Keyspace {
 
     private int hashAt(long revision) throws IOException {
         CRC32C checksum = new CRC32C();
-        // Clients take 0 for a missing checksum, which no keys would have.
+        // Clients take 0 for a missing checksum. Without this byte, an empty keyspace would have the checksum 0.
         checksum.update(1);
         RangeRequest.Builder rest = RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO);
         if (revision < counters.getRevision()) {
@@ -387,9 +396,11 @@ public class Keyspace {
     }
 
     /**
-     * Expiries that a leader proposes at a time, the earliest first.
+     * Returns up to {@code max} leases that have expired by {@code nowMs}, the earliest first. The leader proposes
+     * their expiry.
      *
-     * @param fromMs no lease that still exists expires earlier; deleted rows before it cost nothing then
+     * @param fromMs a time before which no existing lease expires; the scan starts there, and so skips the tombstones
+     *     of earlier rows
      */
     public List<LeaseExpiry> dueLeases(long fromMs, long nowMs, int max) throws IOException {
         return isBeingRestored() ? List.of() : leases.due(fromMs, nowMs, max);

@@ -12,7 +12,7 @@ import dev.ashlar.etcd.proto.KeyspaceCounters;
 
 /**
  * Turns a keyspace of a checkpoint into one whose restore lacks only its last row. The {@link KeyspaceRestorer} then
- * opens it. For rows that have no Raft log yet.
+ * opens it. Only for a database that has no Raft log yet.
  */
 public final class KeyspaceReset {
     private final Table.Changing table;
@@ -31,10 +31,10 @@ public final class KeyspaceReset {
         write(counters.toBuilder().setRevision(BackupReader.revisionAfter(counters.getRevision(), nowMs)));
     }
 
-    /** Moves the end of a key's ttl. */
+    /** Sets the time at which a key with a ttl expires. */
     public void setExpiry(ByteString key, long expiresAtMs) throws IOException {
         byte[] row = rows.newest(key);
-        // A get would drop the row's copy of the value.
+        // Scans for the row, because a get would drop the row's copy of the value.
         List<byte[]> found = new ArrayList<>();
         table.scan(row, RowKeys.after(row), (_, version) -> found.add(version));
         for (byte[] version : found) {
@@ -62,7 +62,12 @@ public final class KeyspaceReset {
         return next;
     }
 
-    /** @param restoreId empty for a key table without a name, which no restore opens */
+    /**
+     * Marks all history as compacted, and the keyspace as being restored under {@code restoreId}.
+     *
+     * @param restoreId empty for {@link Keyspaces#UNLISTED}, which no restore opens, and which is therefore not marked
+     *     as being restored
+     */
     public void close(String restoreId) throws IOException {
         KeyspaceCounters counters = Keyspace.counters(table, number);
         table.delete(rows.marks());

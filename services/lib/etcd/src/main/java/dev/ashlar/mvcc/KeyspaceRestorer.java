@@ -20,17 +20,17 @@ import dev.ashlar.etcd.proto.SavedRow;
  *
  * <ol>
  *   <li>Every key comes back with its revisions, which clients compare, and every lease with its whole time to live.
- *   <li>The keyspace goes on at a higher revision than the saved one can have reached later, and all history before it is
- *       compacted. So a watch that began before the restore must start over, as after a restore of etcd with {@code --bump-revision} and
- *       {@code --mark-compacted}.
- *   <li>{@code /v1/kv} may write a key of the backup before or after its row arrives, to give it its content type. That is
- *       one key. Until the restore ends, {@code /v1/kv} sees only the keys that it has written.
- *   <li>Clients that came before the restore do not block it, if it may end their leases ({@link EarlyClients}). All
- *       leases begin at its end.
+ *   <li>The keyspace continues at a higher revision than the saved one can have reached later, and all history before
+ *       it is compacted. So a watch that began before the restore must start over, as after a restore of etcd with
+ *       {@code --bump-revision} and {@code --mark-compacted}.
+ *   <li>{@code /v1/kv} may write a key of the backup before or after its row arrives, to give it its content type. Both
+ *       writes result in one key. Until the restore ends, {@code /v1/kv} sees only the keys that it has written.
+ *   <li>Clients that came before the restore do not block it, if the restore is allowed to end their leases
+ *       ({@link EarlyClients}). The time to live of every lease starts when the restore ends.
  * </ol>
  */
 final class KeyspaceRestorer {
-    /** Distance at which a change looks for a free number. */
+    /** Step by which a restored change searches for a free number within its revision, when its own number is taken. */
     private static final int CHANGE_STRIDE = 1 << 20;
 
     private final Keyspace keyspace;
@@ -111,7 +111,10 @@ final class KeyspaceRestorer {
         }
     }
 
-    /** Returns how much larger the changes are then: a part may come twice. */
+    /**
+     * Restores one key. Returns by how many bytes the stored changes have grown, which allows for a part that arrives
+     * twice.
+     */
     private int restore(SavedKey saved) throws IOException {
         KeyValue kv = saved.getKv();
         Optional<KeyVersion> before = versions.newest(kv.getKey());
@@ -147,8 +150,9 @@ final class KeyspaceRestorer {
     }
 
     /**
-     * The changes of the first revision are renumbered: {@code /v1/kv} writes such changes during this restore too. Others
-     * keep their number, unless a change of an early client has it.
+     * Returns the number of a restored change within its revision. The changes of the first revision are renumbered:
+     * {@code /v1/kv} writes such changes during this restore too. Others keep their number, unless a change of an early
+     * client has it.
      */
     private int changeNumber(SavedKey saved, Optional<KeyVersion> before) throws IOException {
         long revision = saved.getKv().getModRevision();

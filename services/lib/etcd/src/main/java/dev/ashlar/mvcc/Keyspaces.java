@@ -40,7 +40,7 @@ public final class Keyspaces {
     private static final long AUTH_BYTES_MAX = 16 << 20;
     private static final int ROWS_MAX = 2_000;
     private static final KeyspaceCounters NOTHING_SWEPT = KeyspaceCounters.getDefaultInstance();
-    /** The name is a part of a host name. */
+    /** Valid keyspace names. A name must be usable as a label of a host name. */
     private static final Pattern NAME = Pattern.compile("[a-z]([-a-z0-9]{0,61}[a-z0-9])?");
 
     private final Table.Changing table;
@@ -106,7 +106,7 @@ public final class Keyspaces {
         return list;
     }
 
-    /** A keyspace that has a name. */
+    /** Returns an open keyspace by its number; empty if it does not exist or was deleted. */
     public Optional<WritableKeyspace> get(int number) {
         return Optional.ofNullable(open.get(number));
     }
@@ -206,8 +206,9 @@ public final class Keyspaces {
     }
 
     /**
-     * Deletes the next rows of a deleted keyspace, and its entry with the last ones. The counters tell how far this is, since
-     * a search from the beginning would pass over all rows that were deleted before.
+     * Deletes the next rows of a deleted keyspace, and with the last rows its entry in the list. The keyspace's
+     * counters record the progress, since a search from the beginning would pass over all rows that were deleted
+     * before.
      */
     private void sweep(int number) throws IOException {
         RowKeys rows = new RowKeys(number);
@@ -241,7 +242,10 @@ public final class Keyspaces {
         }
     }
 
-    /** Each key that exists has exactly one row of a shard for which this returns the number of its keyspace. */
+    /**
+     * Returns the number of the keyspace if the row holds the newest version of a key, otherwise empty. Each existing
+     * key has exactly one such row.
+     */
     public static OptionalInt keyspaceOfKeyRow(byte[] row) {
         return RowKeys.keyspaceOfNewest(row);
     }

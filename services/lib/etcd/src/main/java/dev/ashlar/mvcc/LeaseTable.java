@@ -14,8 +14,8 @@ import dev.ashlar.etcd.proto.LeaseExpiry;
 import dev.ashlar.etcd.proto.LeaseRow;
 
 /**
- * Leases of a keyspace: until when they last by the shard's time, and which keys they have. Belongs to the thread that
- * may use the table.
+ * Leases of a keyspace: their expiry by the shard's time, and the keys attached to them. Belongs to the thread that may
+ * use the table.
  */
 public final class LeaseTable {
     private static final byte[] NOTHING = {};
@@ -34,7 +34,7 @@ public final class LeaseTable {
         return row.isEmpty() ? Optional.empty() : Optional.of(LeaseRow.parseFrom(row.get()));
     }
 
-    /** Begins or prolongs a lease. */
+    /** Creates or renews a lease. */
     public void renew(long lease, long ttlSeconds, long nowMs) throws IOException {
         forgetExpiry(lease);
         long expiresAtMs = nowMs + ttlSeconds * SECOND_MS;
@@ -46,7 +46,7 @@ public final class LeaseTable {
         table.put(rows.expiry(expiresAtMs, lease), NOTHING);
     }
 
-    /** Gives every lease its whole time to live. */
+    /** Renews every lease for its full time to live. */
     void renewAll(long nowMs) throws IOException {
         for (long lease : all()) {
             renew(lease, get(lease).orElseThrow().getTtlS(), nowMs);
@@ -66,7 +66,7 @@ public final class LeaseTable {
         table.delete(rows.lease(lease));
     }
 
-    /** Ends all leases, and leaves their keys. */
+    /** Ends all leases without deleting their keys. */
     void endAll() throws IOException {
         for (long lease : all()) {
             end(lease);
@@ -112,14 +112,14 @@ public final class LeaseTable {
         });
     }
 
-    /** All leases, the one that expires first in front. */
+    /** All leases, in order of expiry. */
     public List<Long> all() throws IOException {
         List<Long> all = new ArrayList<>();
         forEach(all::add);
         return all;
     }
 
-    /** Visits leases while the visitor returns true, the one that expires first in front, as etcd lists them. */
+    /** Visits leases while the visitor returns true, in order of expiry, as etcd lists them. */
     void forEach(LongPredicate visitor) throws IOException {
         table.scan(
                 rows.expiry(0, 0),

@@ -160,7 +160,7 @@ public final class ListEncoder {
         return !new ParallelReads().all(scattered, 1, this::lookUp).contains(false);
     }
 
-    /** Any thread: each slot has its own part of its array. */
+    /** Reads the row of one slot. Safe on any thread, since each slot has its own part of its array. */
     private boolean lookUp(Slot slot) throws IOException {
         byte[] key = rows.change(slot.version.getModRevision(), slot.version.getChange());
         return accept(slot, table.copy(key, slot.piece, slot.offset, slot.capacity));
@@ -174,7 +174,10 @@ public final class ListEncoder {
         return length == slot.capacity;
     }
 
-    /** Writes each key directly behind the one before. That is never behind its slot, so later slots stay intact. */
+    /**
+     * Compacts the slots into the response, writing each key directly after the previous one. That position is never
+     * beyond the key's own slot, so later slots stay intact.
+     */
     private Optional<ByteString> fill() throws IOException {
         List<ByteString> pieces = new ArrayList<>();
         int end = 0;

@@ -22,9 +22,11 @@ import dev.ashlar.etcd.proto.Revocation;
  * {@code /v1/kv}, which writes them through {@link #revisionOfKv}.
  *
  * <ol>
- *   <li>The keys of a lease go in one revision. When they are too many for one log entry, each {@link Cleaning} deletes more,
- *       and the keyspace refuses everything but keep-alives until the last one. The revision is visible only then.
- *   <li>Writes pay for the cleaning after a compaction, so that it keeps up with them however long the leader's queue is.
+ *   <li>The keys of a lease are deleted in one revision. When they are too many for one log entry, each
+ *       {@link Cleaning} deletes more, and the keyspace refuses everything but keep-alives until the last one. The
+ *       revision is visible only then.
+ *   <li>After a compaction, writes accumulate a <em>cleaning debt</em> that triggers steps of the {@link Cleaner}, so
+ *       that cleaning keeps up with the writes however long the leader's queue is.
  * </ol>
  *
  * <p>Applying thread only.
@@ -36,15 +38,19 @@ public final class MvccKeyspace extends WritableKeyspace {
     static final long REVOKED_BYTES_MAX = 4 << 20;
 
     /**
-     * Keys that each entry deletes of a larger lease. Such entries follow each other at once, and a busy store that needs an
-     * election timeout for one would lose its leadership before it can acknowledge the revocation.
+     * Keys that each log entry deletes when a lease is too large for one entry. Such entries follow each other at once,
+     * and a busy store that needs an election timeout for one would lose its leadership before it can acknowledge the
+     * revocation.
      */
     private static final int REVOCATION_STEP_KEYS = 2_000;
 
-    /** Changes after which a step of cleaning is due. A step looks at four times as many rows. */
+    /** Cleaning debt, counted in changes, at which a cleaning step runs. A step scans four times as many rows. */
     static final long CLEANING_DEBT_MAX = 500;
 
-    /** A change of a large value counts as hundreds, so a long entry could take hundreds of steps of cleaning. */
+    /**
+     * Upper bound of {@link #changesBeforeCleaning} during a cleaning. A change of a large value adds hundreds to the
+     * debt, so a long entry could trigger hundreds of cleaning steps.
+     */
     private static final long UNCHECKED_CHANGES_MAX = 64;
 
     private Sequencer sequencer = Sequencer.NONE;
@@ -179,7 +185,7 @@ public final class MvccKeyspace extends WritableKeyspace {
         return CompactionResponse.getDefaultInstance();
     }
 
-    /** Compacts and cleans as far as is due after a command. */
+    /** Runs the cleaning step and the automatic compaction that are due after a command, and writes the changes. */
     private void maintain(long nowMs) throws IOException {
         if (!counters.getRestoring() && !isRevoking()) {
             if (counters.getCleaningDebt() >= CLEANING_DEBT_MAX) {
@@ -193,7 +199,7 @@ public final class MvccKeyspace extends WritableKeyspace {
         write();
     }
 
-    /** Estimate of the changes that the next entry can make without paying for a step of cleaning. */
+    /** Estimate of the changes that the next entry can make without triggering a cleaning step. */
     public long changesBeforeCleaning() {
         return counters.getCleaning()
                 ? Math.min(UNCHECKED_CHANGES_MAX, CLEANING_DEBT_MAX - 1 - counters.getCleaningDebt())
@@ -245,8 +251,8 @@ public final class MvccKeyspace extends WritableKeyspace {
         } else if (!isRevoking()) {
             next.setRevision(revision.current());
         }
-        // A backup has the keys of the key table as items. Those of another keyspace it has only if the keyspace was
-        // used.
+        // A backup stores the keys of the key table as items. It stores the keys of any other keyspace only if that
+        // keyspace is marked as used.
         counters = next.setUsed(counters.getUsed() || (sequencer == Sequencer.NONE && revision.nextChange() > 0))
                 .build();
         maintain(nowMs);

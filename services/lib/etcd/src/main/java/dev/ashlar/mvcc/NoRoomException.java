@@ -2,7 +2,10 @@ package dev.ashlar.mvcc;
 
 import java.io.Serial;
 
-/** A read has outgrown its reservation. The caller releases it, waits for {@link #retryBytes}, and reads again. */
+/**
+ * A read has outgrown its reservation. The caller releases the reservation, waits until it can reserve
+ * {@link #retryBytes}, and reads again.
+ */
 public final class NoRoomException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

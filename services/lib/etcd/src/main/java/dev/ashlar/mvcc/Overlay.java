@@ -15,7 +15,10 @@ import java.util.function.BiConsumer;
  * rows while there are no changes, as on a view.
  */
 public final class Overlay implements Table.Changing {
-    /** Each of thousands of keyspaces has an overlay, so it keeps little memory. */
+    /**
+     * Default number of rows for which capacity is kept after {@link #clear}. Small, because each of thousands of
+     * keyspaces has an overlay.
+     */
     private static final int KEPT_ROWS_MAX = 64;
 
     private final Table below;
@@ -74,7 +77,7 @@ public final class Overlay implements Table.Changing {
         sorted.clear();
     }
 
-    /** Hands the changes over without copying them, and forgets them. */
+    /** Moves the changes to another table without copying them, and clears this overlay. */
     void moveTo(Table.Changing other) {
         forEach((key, value) -> {
             if (value == null) {
@@ -142,7 +145,7 @@ public final class Overlay implements Table.Changing {
         }
     }
 
-    /** Visits the changed rows among those of the table below. */
+    /** Merges the changed rows into a scan of the underlying table. */
     private final class Merge implements Visitor {
         private final Iterator<Map.Entry<byte[], Integer>> changed;
         private final Comparator<? super byte[]> order;

@@ -15,7 +15,10 @@ import dev.ashlar.etcd.proto.RangeResponse;
  * rows that they visit.
  */
 final class PageRead {
-    /** Distance up to which the count of an earlier page is used. A list visits the stores in turn. */
+    /**
+     * Distance, in pages, up to which the cached count of an earlier page is used. The pages of one list may go to
+     * different stores in turn, so this store may not have served the previous page.
+     */
     private static final int GAP_PAGES_MAX = 16;
 
     private static final int USUAL_PAGE_KEYS = 500;
@@ -83,7 +86,10 @@ final class PageRead {
         return ++taken < limit;
     }
 
-    /** Counts the keys after the page. An earlier page of the list saves that, even if other stores served the pages between. */
+    /**
+     * Counts the keys after the page. The cached count of an earlier page avoids a full scan, even if other stores
+     * served the pages between.
+     */
     private long countRemaining(KeyRange range) throws IOException {
         KeyRange rest = lastKey == null ? range : range.after(lastKey);
         Optional<RangeCounts.Counted> earlier = counts.covering(range);

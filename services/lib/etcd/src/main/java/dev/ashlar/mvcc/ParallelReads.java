@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
  * only take processors from the clients' requests.
  *
  * <p>Lists and backups share the helper threads. The caller always reads too, and takes only idle helpers, so it never
- * waits for the list of another keyspace (S10). Thread-safe.
+ * waits for the list of another keyspace (promise S10 in docs/architecture.md). Thread-safe.
  */
 public final class ParallelReads {
     /** Threads that read for one call, including the caller. */
@@ -30,7 +30,10 @@ public final class ParallelReads {
 
     private static final long IDLE_S = 10;
 
-    /** More than a read from the page cache takes, and less than one from an SSD. */
+    /**
+     * Time above which a read counts as waiting for the disk: more than a read from the page cache takes, and less than
+     * one from an SSD.
+     */
     private static final long SLOW_READ_NANOS = 30_000;
 
     private static final long GRACE_NANOS = 1_000_000;
@@ -115,7 +118,7 @@ public final class ParallelReads {
         return pool;
     }
 
-    /** Neither an interrupt nor the first failure ends the wait. */
+    /** Waits for all readers. Neither an interrupt nor the first failure ends the wait. */
     private static void awaitAll(CompletableFuture<?>[] readers) throws IOException {
         try {
             CompletableFuture.allOf(readers).join();

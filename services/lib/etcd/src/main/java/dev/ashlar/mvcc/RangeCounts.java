@@ -18,7 +18,10 @@ import com.google.protobuf.ByteString;
  * restore. Thread-safe.
  */
 public final class RangeCounts {
-    /** Each page adds an entry, so this is also the number of lists that can be in progress without counting again. */
+    /**
+     * Capacity of the cache. Each page adds an entry, so this is also the number of lists that can be in progress
+     * without counting again.
+     */
     static final int ENTRIES_MAX = 128;
 
     /** Limit for both bounds of a range together. */
@@ -33,7 +36,10 @@ public final class RangeCounts {
         return new AtRevision(keyspace, revision);
     }
 
-    /** Removes the oldest entry of the keyspace with the most entries, so that a neighbour displaces only its own (S10). */
+    /**
+     * Removes the oldest entry of the keyspace with the most entries, so that a busy keyspace displaces only its own
+     * entries (promise S10 in docs/architecture.md).
+     */
     private void evict() {
         Map<Integer, Integer> entriesOf = new HashMap<>();
         entries.forEach(entry -> entriesOf.merge(entry.keyspace(), 1, Integer::sum));
@@ -81,7 +87,7 @@ public final class RangeCounts {
             if (keys == 0 || range.key().size() + range.end().size() > BOUNDS_BYTES_MAX) {
                 return;
             }
-            // The bounds may be parts of larger arrays.
+            // Copies the bounds, which may be slices that would keep larger arrays in memory.
             KeyRange copy = new KeyRange(
                     ByteString.copyFrom(range.key().toByteArray()),
                     ByteString.copyFrom(range.end().toByteArray()));

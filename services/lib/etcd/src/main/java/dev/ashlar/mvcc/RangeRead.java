@@ -17,12 +17,13 @@ import dev.ashlar.etcd.proto.RangeRequest.SortTarget;
 import dev.ashlar.etcd.proto.RangeResponse;
 
 /**
- * Answer to one range request. Values are read only for keys that are part of the answer, unless they decide its order.
+ * Execution of one range request. Values are read only for the keys in the response, unless the response is sorted by
+ * value.
  */
 final class RangeRead {
     /** What a key costs in memory beside its bytes. */
     static final int KEY_OVERHEAD_BYTES = 64;
-    /** Limits for a part of an answer. */
+    /** Limits for the partial response that {@link #part} returns. */
     private static final int PART_KEYS = 10_000;
 
     private static final long PART_BYTES = 1 << 20;
@@ -69,7 +70,10 @@ final class RangeRead {
         return encoder.finish().map(kvs -> new Applied(rest.build(), revision, kvs));
     }
 
-    /** Answers with the first keys, about a mebibyte of them, and with whether there are more. Does not count them. */
+    /**
+     * Returns the first keys of a range, about a mebibyte of them, and whether there are more. Does not count the keys
+     * of the range.
+     */
     static RangeResponse.Builder part(Versions versions, ReadBudget budget, RangeRequest request) throws IOException {
         return new RangeRead(versions, budget, request).part();
     }
@@ -90,7 +94,10 @@ final class RangeRead {
         return add(found, answer);
     }
 
-    /** A key as the search keeps it: with the copy of its value while that is needed and there is room. */
+    /**
+     * Returns the form in which a found key is kept. The copy of its value is dropped for {@code keys_only}, and beyond
+     * {@link #COPIED_BYTES_MAX}.
+     */
     private Versions.Found kept(Versions.Found one) {
         copiedBytes += one.version().getValue().size();
         return request.getKeysOnly() || copiedBytes > COPIED_BYTES_MAX
@@ -113,7 +120,7 @@ final class RangeRead {
 
     /** Returns the keys of the response, and sets its fields {@code count} and {@code more}. */
     private List<Versions.Found> select(RangeResponse.Builder answer) throws IOException {
-        // Without order and filters, the first keys are the answer, and the others only count.
+        // Without sorting and filters, the first keys are the response, and the others are only counted.
         long needed = request.getCountOnly()
                 ? 0
                 : isInOrder(request) && !isFiltered(request) ? limit(request) : Long.MAX_VALUE;

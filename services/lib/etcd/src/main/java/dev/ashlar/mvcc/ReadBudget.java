@@ -5,18 +5,22 @@ import java.util.function.BooleanSupplier;
 import dev.ashlar.common.memory.Reservation;
 
 /**
- * Limits for what one request looks at. For a command they depend on the log alone, so every replica refuses the same ones
- * (S3): all shards of a store wait while it is applied, and each replica builds its answer.
+ * Limits for the rows and bytes that one request reads. Commands need limits because all shards of a store wait while a
+ * command is applied, and each replica builds its response. Their limits depend on the log alone, so every replica
+ * refuses the same commands (promise S3 in docs/architecture.md).
  */
 public final class ReadBudget {
     private static final int COMMAND_ROWS_MAX = 50_000;
     static final long COMMAND_BYTES_MAX = 8 << 20;
-    /** Limit for the commands of a log entry together, whose answers exist at the same time. */
+    /** Limit for the commands of a log entry together, whose responses exist at the same time. */
     private static final long ENTRY_BYTES_MAX = 32 << 20;
 
     private static final long READ_BYTES_MIN = 8 << 20;
     private static final long READ_BYTES_MAX = 64 << 20;
-    /** Share of the heap for the answer of one read. It exists three times while it is sent. */
+    /**
+     * The response to one read may take the heap divided by this number. A response exists in three copies while it is
+     * sent.
+     */
     private static final long READ_SHARE = 24;
 
     /** Rows after which a read checks that its client still waits. Short reads never check. */
@@ -87,7 +91,10 @@ public final class ReadBudget {
         }
     }
 
-    /** Counts memory that is no part of the response. Only reads have a limit for it. */
+    /**
+     * Counts memory that is no part of the response. Does nothing for commands: only reads have a limit for such
+     * memory.
+     */
     void retain(long more) {
         if (!isForCommands()) {
             bytes(more);

@@ -26,7 +26,7 @@ public final class ResponseSize {
 
     private final Table table;
     private final RowKeys rows;
-    /** A step may read what an earlier step has written. */
+    /** Size of the largest put among the steps so far, since a later step may read that value. */
     private long writtenBytes;
 
     private int lookups;

@@ -10,9 +10,10 @@ import dev.ashlar.etcd.proto.RetentionMark;
 import dev.ashlar.etcd.proto.RetentionMarks;
 
 /**
- * Automatic compaction of a keyspace that no client may ever compact. Marks of the recent past tell what is old by age, number
- * or size. They are a row of the keyspace, so every replica compacts at the same entry of the log, and a restart changes
- * nothing. Applying thread only.
+ * Automatic compaction for a keyspace whose clients might never compact it. Periodic marks record the time, the
+ * revision and the bytes written, and so show which revisions are old by age, number or size. The marks are stored in a
+ * row of the keyspace, so every replica compacts at the same entry of the log, and a restart changes nothing. Applying
+ * thread only.
  */
 public final class Retention {
     /** The history that is kept: the newest changes within all three limits, and up to a quarter more. */
@@ -21,7 +22,10 @@ public final class Retention {
         public static final Window DEFAULT = new Window(3_600_000, 1_000_000, 512L << 20);
     }
 
-    /** A new mark is due after this part of any limit. Each compaction reads all older versions, so few are better. */
+    /**
+     * A new mark is due after a quarter of any limit of the window. Each compaction reads all older versions, so few
+     * marks are better.
+     */
     private static final int PARTS = 4;
 
     private final Table.Changing table;

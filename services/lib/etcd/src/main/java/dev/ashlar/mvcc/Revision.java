@@ -18,8 +18,8 @@ import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.PutResponse;
 
 /**
- * Changes of one revision, by either API. All changes of a command share the revision, and are numbered within it; a command
- * that changes nothing takes none.
+ * Changes of one revision, by either API. All changes of a command share the revision, and are numbered within it; a
+ * command that changes nothing takes no revision.
  *
  * <p>While a backup is being restored, the changes of {@code /v1/kv} all have the first revision, which no command takes, and
  * leave no history. Applying thread only.
@@ -28,7 +28,7 @@ public final class Revision implements EtcdTxn.Writes {
     /** Size up to which the row of a key has a copy of its value, so that a list of small values is one scan (ADR 014). */
     static final int COPIED_VALUE_BYTES_MAX = 1_024;
 
-    /** Bytes of a change that count as one more change for the pace of cleaning. */
+    /** Bytes of a change that count as one more change in the cleaning debt; see {@link MvccKeyspace}. */
     private static final int DEBT_BYTES = 8 << 10;
 
     private final Table.Changing table;
@@ -74,7 +74,7 @@ public final class Revision implements EtcdTxn.Writes {
         return changes == 0 ? number - 1 : number;
     }
 
-    /** The last number of {@code /v1/kv} after the changes so far. */
+    /** The last sequence number of {@code /v1/kv} after the changes so far. */
     public long sequence() {
         return sequencer.last() + numbered.size();
     }
@@ -84,7 +84,10 @@ public final class Revision implements EtcdTxn.Writes {
         return changes;
     }
 
-    /** Passes the changes to the sequencer, and returns the counters with their sizes. The revision is left as it was. */
+    /**
+     * Passes the changes to the sequencer, and returns the counters with the sizes of the changes added. Does not
+     * advance the revision in the counters.
+     */
     KeyspaceCounters.Builder commit(KeyspaceCounters counters) throws IOException {
         for (int i = 0; i < numbered.size(); i++) {
             // The history copies the key, so the change is released at once.
@@ -135,7 +138,7 @@ public final class Revision implements EtcdTxn.Writes {
         found.forEach(one -> size.add(one.key(), one.version().getLease() != 0));
         table.expect(size.bytes());
         for (int i = 0; i < found.size(); i++) {
-            // The list releases each key as its rows are made.
+            // Clears each element of the list, so that its key can be garbage-collected once its rows are made.
             Versions.Found one = found.set(i, null);
             if (request.getPrevKv()) {
                 response.addPrevKvs(versions.value(one.key(), one.version()));
@@ -164,7 +167,7 @@ public final class Revision implements EtcdTxn.Writes {
     // ---- /v1/kv
 
     /**
-     * Writes a key, which leaves its lease.
+     * Writes a key, and detaches it from its lease.
      *
      * @param attributes content type and expiry; also {@code create_sequence} if the key is still in an older data format
      */
@@ -182,7 +185,10 @@ public final class Revision implements EtcdTxn.Writes {
         }
     }
 
-    /** Deletes a key. One that is missing here was still in an older data format, and its deletion only takes a number. */
+    /**
+     * Deletes a key. A key that is missing here was still stored in an older data format, and its deletion only takes a
+     * sequence number.
+     */
     public void delete(ByteString key) throws IOException {
         Optional<KeyVersion> before = versions.newest(key);
         if (before.isPresent()) {
@@ -194,7 +200,8 @@ public final class Revision implements EtcdTxn.Writes {
     }
 
     /**
-     * Takes over a key that {@code /v1/kv} has numbered before. A version with the same value keeps its revisions and its lease.
+     * Migrates a key that already has sequence numbers of {@code /v1/kv}. A version with the same value keeps its
+     * revisions and its lease.
      *
      * @param attributes both sequence numbers, content type and expiry
      */
@@ -233,7 +240,10 @@ public final class Revision implements EtcdTxn.Writes {
                 ByteString.EMPTY);
     }
 
-    /** A key that {@code /v1/kv} cannot name takes no number. It gets the last one, which range deletions compare. */
+    /**
+     * Sets the sequence numbers of a new version. A key that is not valid in {@code /v1/kv} takes no new number. Its
+     * version records the last number taken, which range deletions compare.
+     */
     private KeyVersion.Builder withNumber(
             ByteString key, Optional<KeyVersion> before, KeyVersion.Builder now, ByteString value) {
         if (!sequencer.canName(key)) {
@@ -294,7 +304,10 @@ public final class Revision implements EtcdTxn.Writes {
         return 1 + bytes / DEBT_BYTES;
     }
 
-    /** Makes a version an older one. */
+    /**
+     * Stores a replaced version as an older version. During a restore, which keeps no history, deletes its change
+     * instead.
+     */
     private void retire(ByteString key, KeyVersion old) {
         if (isRestoring) {
             table.delete(rows.change(old.getModRevision(), old.getChange()));

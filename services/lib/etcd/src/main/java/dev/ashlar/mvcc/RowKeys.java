@@ -48,7 +48,7 @@ public final class RowKeys {
     static final byte USERS = 'u';
     static final byte MARKS = 'm';
 
-    /** Number in the row of the list, which no keyspace has. */
+    /** Keyspace number in the row key of the keyspace list. No keyspace has this number. */
     private static final int NO_KEYSPACE = -1;
 
     private static final int PREFIX_BYTES = 2 + Integer.BYTES;
@@ -154,7 +154,7 @@ public final class RowKeys {
         return endingWithPlace(row, revision, change);
     }
 
-    /** Lowest row of a kind that sorts by keys, from a key on. */
+    /** The lowest row key at or after {@code key}, among the rows of a kind that is sorted by key. */
     public byte[] from(byte kind, ByteString key) {
         return kind == OLDER ? escaped(key, 0) : endingWithKey(row(kind, key.size()), key);
     }

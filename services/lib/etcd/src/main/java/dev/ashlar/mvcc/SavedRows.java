@@ -14,7 +14,10 @@ import dev.ashlar.etcd.proto.SavedKey;
 import dev.ashlar.etcd.proto.SavedLease;
 import dev.ashlar.etcd.proto.SavedRow;
 
-/** What a backup has of a keyspace: its keys with their revisions, its users and roles, its leases, and its revision. */
+/**
+ * Reader of the rows that a backup stores for a keyspace: its keys with their revisions, its users and roles, its
+ * leases, and its revision.
+ */
 final class SavedRows {
     private static final int PART_KEYS = 1_000;
     private static final long PART_BYTES = 1 << 20;
@@ -75,12 +78,12 @@ final class SavedRows {
                 .setKey(SavedKey.newBuilder()
                         .setKv(versions.read(key, version).orElseThrow(() -> Versions.missing(version)))
                         .setChange(version.getChange())
-                        // The items of a backup have the content types of the key table.
+                        // The content types of the key table's keys are stored in the backup's items instead.
                         .setContentType(version.getCreateSequence() == 0 ? version.getContentType() : ""))
                 .build();
     }
 
-    /** What follows the last key. */
+    /** The rows that follow the last key: users and roles, leases, and finally the revision. */
     private List<SavedRow> end(AuthRow auth, long revision) throws IOException {
         List<SavedRow> part = new ArrayList<>();
         if (!auth.equals(AuthRow.getDefaultInstance())) {

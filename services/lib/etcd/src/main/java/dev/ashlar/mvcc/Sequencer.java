@@ -8,8 +8,9 @@ import com.google.protobuf.ByteString;
 import dev.ashlar.etcd.proto.KeyVersion;
 
 /**
- * The numbers and the history of {@code /v1/kv}, for the keyspace that holds its keys. Each change of a key that
- * {@code /v1/kv} can name takes the next number, whichever API has made it. Applying thread only.
+ * The sequence numbers (the revisions that {@code /v1/kv} reports) and the history of {@code /v1/kv}, for the keyspace
+ * that holds its keys. Each change of a key that is valid in {@code /v1/kv} takes the next number, whichever API has
+ * made the change. Applying thread only.
  */
 public interface Sequencer {
     /** For a keyspace that only etcd's API reaches. */
@@ -42,13 +43,16 @@ public interface Sequencer {
      */
     record Change(ByteString key, Optional<KeyVersion> before, KeyVersion after, ByteString value) {}
 
-    /** The last number that was taken. */
+    /** The last sequence number that was taken. */
     long last();
 
-    /** Whether a key is one that {@code /v1/kv} can name. */
+    /** Whether a key is valid in {@code /v1/kv}. */
     boolean canName(ByteString key);
 
-    /** The lowest number that the history may refer to. The values of such versions outlive a compaction. */
+    /**
+     * The lowest sequence number that the history may refer to. The values of versions from that number on outlive a
+     * compaction.
+     */
     long firstInHistory();
 
     /** Receives the changes of a command in their order, once the command can no longer be refused. */

@@ -3,7 +3,7 @@ package dev.ashlar.mvcc;
 import java.io.IOException;
 import java.io.Serial;
 
-/** End of a scan on an event loop that has met too many tombstones. The visitor may have seen only some of the rows. */
+/** Thrown when a scan on an event loop has met too many tombstones. The visitor may have seen only some of the rows. */
 public final class SlowScanException extends IOException {
     @Serial
     private static final long serialVersionUID = 1;

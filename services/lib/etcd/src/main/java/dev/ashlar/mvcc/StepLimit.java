@@ -1,11 +1,11 @@
 package dev.ashlar.mvcc;
 
 /**
- * Limit for the rows that one step collects in memory. It counts their keys too, since a key of etcd's API may be as large as a
- * request.
+ * Limit for the rows that one step collects in memory. It also counts the bytes of their keys, since a key of etcd's
+ * API may be as large as a request.
  */
 final class StepLimit {
-    /** More than the longest key of a row, so that a step has at least two rows. */
+    /** Default limit of the bytes. More than the longest key of a row, so that a step has at least two rows. */
     static final long KEY_BYTES_MAX = 8 << 20;
 
     private int rowsLeft;

@@ -18,7 +18,9 @@ public interface Table {
         return rows;
     }
 
-    /** The beginning of a row, and the length of the whole. {@code bytes} may be longer or shorter than that. */
+    /**
+     * The beginning of a row, and the length of the whole. {@code bytes} may be longer or shorter than {@code length}.
+     */
     @SuppressWarnings("ArrayRecordComponent") // Short-lived, and never compared.
     record Head(byte[] bytes, int length) {}
 
@@ -47,7 +49,7 @@ public interface Table {
         scan(low, high, (key, value) -> visitor.visit(key, Value.of(value)));
     }
 
-    /** Value of the row at which a scan stands. Valid until the visitor returns. */
+    /** Value of a scan's current row. Valid until the visitor returns. */
     interface Value {
         byte[] bytes();
 

@@ -30,7 +30,7 @@ import dev.ashlar.etcd.proto.UserEntry;
 
 /**
  * Users and roles of a keyspace, and the changes of them. The user {@value #ROOT} with the role of the same name may do
- * everything, and must exist before logins are needed.
+ * everything, and must exist before authentication is enabled.
  */
 final class Users {
     static final String ROOT = "root";
@@ -88,7 +88,7 @@ final class Users {
             }
             case USER_CHANGE_PASSWORD -> {
                 String hashed = change.getUserChangePassword().getHashedPassword();
-                // Who was added without a password never gets one, as in etcd.
+                // A user who was added without a password never gets one, as in etcd.
                 changeUser(
                         change.getUserChangePassword().getName(),
                         user -> user.getHashedPassword().isEmpty() ? user : user.setHashedPassword(hashed));
@@ -128,7 +128,10 @@ final class Users {
         return AuthEnableResponse.getDefaultInstance();
     }
 
-    /** While logins are needed, the user and the role {@value #ROOT} must stay, so that somebody can change that. */
+    /**
+     * Refuses to remove the user or the role {@value #ROOT} while authentication is enabled, so that somebody can still
+     * disable it.
+     */
     private void keepRoot(String name) {
         if (auth.getEnabled() && name.equals(ROOT)) {
             throw EtcdError.INVALID_AUTH_MANAGEMENT.exception();

@@ -20,7 +20,10 @@ import dev.ashlar.etcd.proto.KeyVersionOrBuilder;
 
 /** Versions of a keyspace's keys, and where their values are. Belongs to the thread that may use the table. */
 public final class Versions {
-    /** Memory for the older versions of one window, and what each takes beside its key. */
+    /**
+     * Memory for the older versions of one {@link Window}. {@link #FOUND_BYTES} is the overhead of each version beside
+     * its key.
+     */
     private static final int WINDOW_BYTES = 256 << 10;
 
     private static final int FOUND_BYTES = 160;
@@ -31,7 +34,10 @@ public final class Versions {
     /** Size of a version's row with the largest copy of a value, unless its content type is long. */
     private static final int ROW_BYTES = Revision.COPIED_VALUE_BYTES_MAX + 256;
 
-    /** Versions of one key after which a read seeks. Two seeks cost about as much as this many steps. */
+    /**
+     * Number of versions of one key after which a scan seeks instead of stepping through the rest. Two seeks cost about
+     * as much as this many steps.
+     */
     private static final int STEPS_IN_KEY_MAX = 16;
 
     /** Version of a key. */
@@ -100,7 +106,7 @@ public final class Versions {
         }
     }
 
-    /** A key with the value that it had in a version. Counts for the budget. */
+    /** A key with the value that it had in a version. Charges the read budget. */
     public KeyValue value(ByteString key, KeyVersion version) throws IOException {
         KeyValue value = read(key, version).orElseThrow(() -> missing(version));
         budget.bytes(value.getSerializedSize());
@@ -141,7 +147,7 @@ public final class Versions {
         return new IOException("the value of revision " + version.getModRevision() + " is missing");
     }
 
-    /** What etcd's API shows of a version, apart from its value. */
+    /** Builds etcd's {@code KeyValue} for a version, without the value. */
     static KeyValue.Builder keyValue(ByteString key, KeyVersionOrBuilder version) {
         return KeyValue.newBuilder()
                 .setKey(key)
@@ -209,8 +215,9 @@ public final class Versions {
     }
 
     /**
-     * The keys of a range, for a caller that reads their values in order. The list ends with the key at which the budget
-     * must refuse that. The other keys are still counted, since their number decides whether a command is refused.
+     * The keys of a range, for a caller that reads their values in order. The list ends with the key at which reading
+     * the values is certain to exceed the budget. The other keys are still counted, since their number decides whether
+     * a command is refused.
      */
     List<Found> readableIn(KeyRange range) throws IOException {
         List<Found> found = new ArrayList<>();
@@ -227,7 +234,8 @@ public final class Versions {
     }
 
     /**
-     * Visits the keys that existed in a range at a revision. Memory and effort are those of the visited keys.
+     * Visits the keys that existed in a range at a revision. Memory and time depend on the visited keys, not on the
+     * size of the range.
      *
      * @param wantedKeys how many keys the visitor will take at most, which limits the read-ahead. A command must pass {@link
      *     Long#MAX_VALUE}: the number of rows that it visits is part of the data format
@@ -274,7 +282,10 @@ public final class Versions {
                     || (found.version().getReplacedAt() != 0 && found.version().getReplacedAt() <= revision));
         }
 
-        /** A command never seeks: the number of rows that it visits decides its result, which is part of the data format. */
+        /**
+         * Whether to seek past the remaining versions of a key. A command never seeks: the number of rows that it
+         * visits decides its result, which is part of the data format.
+         */
         private boolean shouldSeek() {
             return stepsInKey == STEPS_IN_KEY_MAX && !budget.isForCommands();
         }

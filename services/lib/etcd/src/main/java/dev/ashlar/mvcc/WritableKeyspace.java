@@ -28,7 +28,8 @@ import dev.ashlar.etcd.proto.SavedRow;
  *
  * <ol>
  *   <li>A command takes the next revision if it changes a key, otherwise none. A refused command changes nothing at all.
- *   <li>The result depends on the rows, the command and the given time alone, so it is the same on every replica (S3).
+ *   <li>The result depends on the rows, the command and the given time alone, so it is the same on every replica
+ *       (promise S3 in docs/architecture.md).
  * </ol>
  *
  * <p>Applying thread only.
@@ -110,7 +111,10 @@ public abstract class WritableKeyspace extends Keyspace {
         command.moveTo(table);
     }
 
-    /** Refuses what a full keyspace refuses in etcd. Deletions and compactions make space. */
+    /**
+     * Refuses the requests that etcd refuses when its quota is reached: puts, lease grants and transactions that can
+     * put. Deletions and compactions pass, since they free space.
+     */
     protected final void checkQuota(KeyspaceCommand request) {
         boolean needsSpace =
                 request.hasPut() || request.hasLeaseGrant() || (request.hasTxn() && EtcdTxn.puts(request.getTxn()));
@@ -125,13 +129,18 @@ public abstract class WritableKeyspace extends Keyspace {
         return changed.answer();
     }
 
-    /** The command must not be refused after this. */
+    /**
+     * Replaces the users and roles. The command must not be refused after this call, which a refusal would not undo.
+     */
     final void replaceAuth(AuthRow next) {
         auth = next;
         command.put(rows.users(), auth.toByteArray());
     }
 
-    /** Takes over the counters after a part of a backup, and its users, unless the part has changed nothing. */
+    /**
+     * Adopts the counters, users and roles that result from restoring a part of a backup, unless the part has changed
+     * nothing.
+     */
     protected final Message restored(Restoration part, KeyspaceCounters next) {
         if (next != counters) {
             counters = next;

@@ -48,7 +48,10 @@ import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
  * </ol>
  */
 final class Http2Connection extends ByteToMessageDecoder {
-    /** Credit of a client, for the connection. */
+    /**
+     * The connection's flow-control window: bytes that a client may send on all streams before it needs a
+     * WINDOW_UPDATE.
+     */
     static final int WINDOW_BYTES = 4 << 20;
 
     /** Initial window of a stream, as in etcd. */

@@ -388,7 +388,7 @@ final class LiveDatabase {
         void on(RocksDB db) throws IOException, RocksDBException;
     }
 
-    /** Makes a short read inside the guard. */
+    /** Runs a short read while holding the {@link #guard}, which keeps the database from being closed meanwhile. */
     <T> T callShort(Call<T> call) throws IOException {
         long stamp = guard.enter();
         try {
