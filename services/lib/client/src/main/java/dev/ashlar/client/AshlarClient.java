@@ -456,7 +456,8 @@ public final class AshlarClient implements AutoCloseable {
             open = List.copyOf(recipes);
         }
         Supervisor.closeAll(open);
-        // The recipe whose listener calls this method still has to release its hold.
+        // If a recipe's listener calls this method, that recipe still has to release its lock or key. The sender is
+        // closed after that.
         open.stream()
                 .filter(Supervisor::isOwnThread)
                 .findAny()

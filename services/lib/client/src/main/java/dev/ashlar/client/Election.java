@@ -64,12 +64,18 @@ public final class Election implements AutoCloseable {
         public void deposed(HeldLock term) {}
     };
 
-    /** The owner of the lock is the candidate with a suffix, so that two candidates of one name cannot share a term. */
+    /**
+     * Pattern of the suffix in the lock's owner. The owner is the candidate with a random suffix, so that two
+     * candidates of one name cannot share a term.
+     */
     private static final String SUFFIX = "/[0-9a-f-]{36}$";
 
     private static final int CANDIDATE_BYTES_MAX = 200;
 
-    /** How long a failure can still be reported after the cluster has recovered. */
+    /**
+     * How long one attempt waits for the lock. This bounds how long {@link #failure} still reports an error after the
+     * cluster has recovered.
+     */
     private static final Duration WAIT = Duration.ofSeconds(5);
 
     private final Locks locks;
@@ -85,7 +91,10 @@ public final class Election implements AutoCloseable {
     /** The hold of the last term, for as long as the cluster may still have it. */
     private Hold previous;
 
-    /** Changes only after a term, so that a retry finds a lock that a request with an unknown outcome has acquired. */
+    /**
+     * The owner name for the next acquisition. Changes only after a term, so that a retry finds a lock that a request
+     * with an unknown outcome has acquired.
+     */
     private String owner;
 
     Election(
@@ -134,8 +143,9 @@ public final class Election implements AutoCloseable {
     }
 
     /**
-     * The stores pause TTLs during an outage, so the lock of a lost term would keep all candidates waiting afterwards. The release
-     * waits for the end of the TTL, since the leader's work may take that long to stop.
+     * Releases the lock of the previous term. The stores pause TTLs during an outage, so the lock of a lost term would
+     * keep all candidates waiting afterwards. The release waits for the end of the TTL, since the leader's work may
+     * take that long to stop.
      */
     private void releasePrevious() throws InterruptedException {
         if (previous == null) {
@@ -156,7 +166,10 @@ public final class Election implements AutoCloseable {
         previous = null;
     }
 
-    /** Other refusals, as those of a replaced cluster, must not keep the candidate from campaigning. */
+    /**
+     * Whether a release that failed with this status is worth retrying. Other errors, such as those of a replaced
+     * cluster, must not keep the candidate from campaigning.
+     */
     private static boolean mayPassLater(int status) {
         return status == 0 || status == 401 || status == 429 || status >= 500;
     }

@@ -88,7 +88,7 @@ public final class HeldLock implements AutoCloseable {
      *
      * @return false if the lock was lost or released, even if nobody holds it now; for a named owner, also if its TTL has ended
      *     by this process's clock
-     * @throws AshlarException if the cluster has not decided
+     * @throws AshlarException if the renewal has failed, or its outcome is unknown
      */
     public boolean renew() {
         return hold.renew();
@@ -121,7 +121,7 @@ public final class HeldLock implements AutoCloseable {
      * leaves the thread interrupted.
      *
      * @return false if the lock was no longer held, or may not have been
-     * @throws AshlarException if the cluster has not decided; the lock then expires
+     * @throws AshlarException if the release has failed, or its outcome is unknown; the lock then expires
      */
     public boolean release() {
         return hold.release();

@@ -25,7 +25,7 @@ abstract class Hold {
     private final String name;
     private final Duration ttl;
     private final AtomicLong sentNanos;
-    /** Opens at the loss, or when the release begins. */
+    /** Released when the hold is lost, or when the release begins. */
     private final CountDownLatch over = new CountDownLatch(1);
 
     private final AtomicReference<AshlarException> loss = new AtomicReference<>();
@@ -64,12 +64,15 @@ abstract class Hold {
     /** Ends the hold by {@link Sender#cleanUp}, and returns false if it had ended before. */
     abstract boolean sendRelease();
 
-    /** A further check after a renewal, which must not delay it. Returns false if the hold has certainly ended. */
+    /**
+     * An additional check that runs after a renewal, so that it cannot delay the renewal. Returns false if the hold has
+     * certainly ended.
+     */
     boolean isIntact() {
         return true;
     }
 
-    /** The time limit for one store, short enough that a frozen one leaves time for the others. */
+    /** The time limit for an attempt at one store, short enough that a frozen store leaves time for the others. */
     static Duration attemptLimit(Duration ttl) {
         return Duration.ofMillis(Math.max(ATTEMPT_MS_MIN, ttl.toMillis() / 10));
     }
@@ -79,7 +82,7 @@ abstract class Hold {
         deadline = shorter;
     }
 
-    /** Runs an action after each renewal that {@link #keep} sends in vain. */
+    /** Runs an action after each renewal that {@link #keep} sends without success. */
     final void onFailedRenewal(Runnable action) {
         renewalFailed = action;
     }
@@ -130,7 +133,10 @@ abstract class Hold {
         return false;
     }
 
-    /** The TTL counts from the first attempt of a request. After retries or a wait, a renewal keeps a new hold from looking lost. */
+    /**
+     * Renews a new hold if half of its deadline has passed, and returns false if the hold is lost. The TTL counts from
+     * the first attempt of a request, so after retries or a wait a new hold would otherwise look lost.
+     */
     final boolean renewIfLate() {
         return msToDeadline() >= deadline.toMillis() / 2 || renew();
     }
@@ -221,7 +227,7 @@ abstract class Hold {
                 lose(expiry());
             }
             if (loss.get() != null) {
-                // The retries of a renewal must not keep alive what its holder is told to give up.
+                // Stops the retries of a renewal, which must not extend a hold that is reported as lost.
                 renewer.interrupt();
                 lost.run();
             }

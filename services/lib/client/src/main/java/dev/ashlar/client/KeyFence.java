@@ -17,8 +17,9 @@ import dev.ashlar.client.http.Utf8;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
- * One fenced write in a keyspace, which has no {@code Ashlar-Fencing}. The write becomes a transaction that also compares the
- * {@linkplain KeyLocks lock's key}, and has the results and exceptions that the header gives in {@code /v1/kv}. One thread.
+ * One fenced write in a keyspace, which has no {@code Ashlar-Fencing}. The write becomes a transaction that also
+ * compares the {@linkplain KeyLocks lock's key}, and has the results and exceptions that the header gives in
+ * {@code /v1/kv}. Not thread-safe.
  */
 final class KeyFence {
     private static final int ROUNDS_MAX = 20;
@@ -52,7 +53,10 @@ final class KeyFence {
         return ((TxnResult.Deleted) write(key, options.condition(key).delete(key))).revision();
     }
 
-    /** Reads the key of a failed condition afterwards, since its value may be too large for a transaction's response. */
+    /**
+     * Runs a single write. If its condition fails, a separate request reads the key's revision, since its value may be
+     * too large for a transaction's response.
+     */
     private TxnResult.Step write(String key, Txn write) {
         TxnResult result = txn(write);
         if (result.succeeded()) {
@@ -68,8 +72,9 @@ final class KeyFence {
     }
 
     /**
-     * The {@code else} branch also runs when the lock is lost, so it must not write. If the caller's does, it is replaced by reads
-     * of the compared keys, and a second transaction runs it on the condition that these keys are unchanged.
+     * Runs a transaction under the fence. The {@code else} branch also runs when the lock is lost, so it must not
+     * write. If the caller's {@code else} branch writes, it is replaced by reads of the compared keys, and a second
+     * transaction runs that branch on the condition that these keys are unchanged.
      */
     TxnResult txn(Txn txn) {
         for (int round = 0; round < ROUNDS_MAX; round++) {

@@ -73,7 +73,7 @@ final class KeyLocks {
         }
     }
 
-    /** The owner gets its lock again, with the TTL of the existing lease. */
+    /** Reacquires a lock that the owner already holds, with the TTL of the existing lease. */
     private Optional<HeldLock> adopt(String name, Found own) {
         Entry entry = own.entry();
         return leases.hold(own.lease(), entry)

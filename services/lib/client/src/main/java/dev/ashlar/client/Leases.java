@@ -35,7 +35,7 @@ public final class Leases {
     private final Sender sender;
     private final boolean isDefault;
 
-    /** See {@link #areServed}; null until a store has told. */
+    /** See {@link #areServed}; null until a store has been asked. */
     private volatile Boolean served;
 
     Leases(Sender sender) {
@@ -54,7 +54,10 @@ public final class Leases {
         return known != null ? known : areServedNow();
     }
 
-    /** Like {@link #areServed}, but always asks for the keyspace {@code default}: a restore can change the number of shards. */
+    /**
+     * Like {@link #areServed}, but for the keyspace {@code default} always asks a store: a restore can change the
+     * number of shards.
+     */
     boolean areServedNow() {
         if (isDefault) {
             try {
@@ -150,8 +153,8 @@ public final class Leases {
     }
 
     /**
-     * Returns false if a key certainly lacks this lease or revision. Reads count for the keyspace's rate limit, which must not end a
-     * lease. So a read that fails within the limit gives true.
+     * Returns false if a key certainly lacks this lease or revision. Reads count for the keyspace's rate limit, which
+     * must not end a lease. So this method returns true if the read fails, or takes longer than {@code limit}.
      */
     boolean mayBeAttached(String id, String key, long revision, Duration limit) {
         try {

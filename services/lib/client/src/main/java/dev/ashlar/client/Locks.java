@@ -11,7 +11,7 @@ import dev.ashlar.common.error.ErrorCode;
 
 /** The locks of a client: {@link KeyLocks} in a keyspace that has leases, and otherwise {@link StoreLocks}. Thread-safe. */
 final class Locks {
-    /** Stands for any longer wait, whose nanoseconds would overflow. */
+    /** Upper bound to which a longer wait is reduced, since its nanoseconds would overflow. */
     static final Duration FOREVER = Duration.ofDays(100 * 365);
 
     private final Leases leases;

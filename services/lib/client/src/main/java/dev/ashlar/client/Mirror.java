@@ -23,7 +23,7 @@ import java.util.function.Function;
  *       gives such a revision. If that read finds no key, a deletion follows, and the two changes cancel out.
  * </ol>
  *
- * <p>One thread.
+ * <p>Not thread-safe.
  */
 final class Mirror {
     private static final long UNKNOWN = Long.MAX_VALUE;
@@ -32,7 +32,7 @@ final class Mirror {
         /** Changes of transactions whose end has not arrived. */
         final List<Change> incomplete = new ArrayList<>();
 
-        /** The last change of each key, of whole transactions. */
+        /** The last held-back change of each key, from complete transactions only. */
         final Map<String, Change> heldBack = new HashMap<>();
 
         /** A revision that is later than the index. */

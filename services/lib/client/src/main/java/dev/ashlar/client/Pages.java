@@ -13,8 +13,8 @@ import java.util.stream.StreamSupport;
 import dev.ashlar.client.http.JsonValue;
 
 /**
- * Entries of a scan, page after page: the next one is asked for when the last one is used up, so memory is bounded by
- * one.
+ * Iterates over the entries of a scan. The next page is fetched when the previous one is used up, so only one page is
+ * in memory.
  */
 final class Pages extends Spliterators.AbstractSpliterator<Entry> {
     private final Function<String, JsonValue> page;
@@ -23,7 +23,7 @@ final class Pages extends Spliterators.AbstractSpliterator<Entry> {
     private boolean last;
     private boolean hasOmitted;
 
-    /** @param page the page at a cursor, the first one at the empty cursor */
+    /** @param page fetches the page at a cursor; the empty cursor gives the first page */
     Pages(Function<String, JsonValue> page) {
         super(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.DISTINCT | Spliterator.NONNULL);
         this.page = page;
@@ -56,7 +56,7 @@ final class Pages extends Spliterators.AbstractSpliterator<Entry> {
         return true;
     }
 
-    /** An item as scans, transactions and watches write it. */
+    /** Parses an item of the response to a scan, a transaction or a watch. */
     static Entry entry(JsonValue item) {
         return entry(item.path("key").asText(), item);
     }

@@ -9,7 +9,10 @@ import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
 
-/** The requests for the key of a {@link Registration}. Only {@link #delete} removes the key, whatever fails. One thread. */
+/**
+ * The requests for the key of a {@link Registration}. Only {@link #delete} removes the key, whatever fails. Not
+ * thread-safe.
+ */
 sealed interface RegisteredKey {
     /** Writes the key, and restarts its TTL. */
     void write(byte[] value);

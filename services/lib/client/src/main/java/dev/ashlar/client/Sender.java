@@ -19,16 +19,19 @@ import dev.ashlar.client.http.SharedHttp;
 import dev.ashlar.client.route.Leaders;
 
 /**
- * Sends calls, each to the leader of its key when that is wanted. An interrupt ends a call, and stays set. Threads
- * share it.
+ * Sends calls, each to the leader of its key's shard if {@link AshlarClientBuilder#toLeaders} is on. An interrupt ends
+ * a call, and the thread stays interrupted. Thread-safe.
  */
 final class Sender implements AutoCloseable {
     static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
 
-    /** Reads in flight up to which all go to the leader, which needs no round trip to serve them. */
+    /** Number of reads in flight up to which all reads go to the leader, which needs no round trip to serve them. */
     static final int LEADER_READS_MAX = 8;
 
-    /** Covers the election of a shard's leader, and fits the grace period of a pod. */
+    /**
+     * Time limit for a release on an interrupted thread. Covers the election of a shard's leader, and fits the grace
+     * period of a pod.
+     */
     static final Duration CLEANUP_LIMIT = Duration.ofSeconds(5);
 
     private final AtomicInteger reads = new AtomicInteger();
@@ -47,17 +50,20 @@ final class Sender implements AutoCloseable {
         this.leaders = toLeaders ? Optional.of(new Leaders(http, connection)) : Optional.empty();
     }
 
-    /** To the leader of the key's shard. */
+    /** Sends a call to the leader of the key's shard. */
     Answer send(Call call, String key) {
         return send(call, route(key), false);
     }
 
-    /** The same for an urgent call: see {@link Route#attemptLimit}. */
+    /**
+     * Sends an urgent call to the leader of the key's shard, with a
+     * {@linkplain Route#attemptLimit time limit for each attempt}.
+     */
     Answer send(Call call, String key, Duration attemptLimit) {
         return send(call, new Urgent(route(key), Optional.of(attemptLimit), Optional.empty()), false);
     }
 
-    /** The same for a call that is worth no more time than {@code limit} in all. */
+    /** Sends a call to the leader of the key's shard, and gives up after {@code limit} in total. */
     Answer sendWithin(Call call, String key, Duration limit) {
         return send(call, new Urgent(route(key), Optional.empty(), Optional.of(limit)), false);
     }
@@ -105,7 +111,7 @@ final class Sender implements AutoCloseable {
         }
     }
 
-    /** A linearizable read of this key: to the leader, or to the voters in turn while many are in flight. */
+    /** Sends a linearizable read of a key to the leader, or to the voters in turn while many reads are in flight. */
     Answer read(Call call, String key) {
         boolean isBusy = reads.incrementAndGet() > LEADER_READS_MAX;
         try {
@@ -115,9 +121,12 @@ final class Sender implements AutoCloseable {
         }
     }
 
-    /** A put or deletion of this key, to the leader of its shard, perhaps with those of other threads. */
+    /**
+     * Sends a put or deletion of a key to the leader of its shard, possibly in one batch with the writes of other
+     * threads.
+     */
     Answer write(Call call, String key) {
-        // The response of a batch does not tell the shard.
+        // The response of a batch does not report the shard, so a write is batched only if the client knows its shard.
         return send(call, route(key), gather && shardOf(key) >= 0);
     }
 
@@ -130,7 +139,7 @@ final class Sender implements AutoCloseable {
         return leaders.map(known -> known.shardOf(key)).orElse(-1);
     }
 
-    /** To any store. */
+    /** Sends a call to any store. */
     Answer send(Call call) {
         Route route = leaders.map(Leaders::anywhere).orElseGet(() -> Route.inOrder(connection.endpoints()));
         return send(call, route, false);

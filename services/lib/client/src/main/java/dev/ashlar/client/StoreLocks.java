@@ -65,7 +65,10 @@ final class StoreLocks {
                 fence, owner, Optional.empty(), new Held(requests, fence, isShared, ttl, sentNanos.get())));
     }
 
-    /** When all pods shut down together, a waiter may get the lock just as it is interrupted. */
+    /**
+     * Releases a lock that an interrupted request may have acquired. When all pods shut down together, a waiter may get
+     * the lock just as it is interrupted.
+     */
     private void abandon(LockRequests requests, UnknownOutcomeException unknown) {
         try {
             sender.cleanUp(requests.release(), requests.name());
@@ -74,7 +77,10 @@ final class StoreLocks {
         }
     }
 
-    /** The lock was acquired, so no failure may claim that nothing was done. */
+    /**
+     * Renews a lock after a long wait. The lock was acquired, so any failure is reported as an unknown outcome, and
+     * never as a call that changed nothing.
+     */
     private Answer renewAfterWait(LockRequests requests, Duration ttl) {
         try {
             return decided(sender.send(requests.renew(), requests.name(), Hold.attemptLimit(ttl)));
@@ -146,7 +152,7 @@ final class StoreLocks {
                     && decided(response).ok()) {
                 return true;
             }
-            // If the TTL has not ended, the attempt without a response has released the lock.
+            // If the TTL has not ended, an earlier attempt that got no response must have released the lock.
             return response.perhapsDone() && hasTimeLeft();
         }
     }

@@ -14,8 +14,9 @@ import dev.ashlar.client.http.Log;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
- * The thread of a recipe. It runs the recipe's task again, with backoff, whenever that returns or throws, until the recipe is
- * closed. No error is final: a token can be replaced, a keyspace created, and a cluster restored. Thread-safe.
+ * The thread of a recipe: an {@link Election}, a {@link Registration} or a {@link PrefixCache}. It runs the recipe's
+ * task again, with backoff, whenever that returns or throws, until the recipe is closed. No error is final: a token can
+ * be replaced, a keyspace created, and a cluster restored. Thread-safe.
  */
 final class Supervisor {
     /** The work of a recipe. */
@@ -35,13 +36,13 @@ final class Supervisor {
     private static final long PAUSE_MS_MIN = 200;
     private static final Duration PAUSE_MAX = Duration.ofSeconds(3);
 
-    /** Time for a last callback. */
+    /** Default time for which {@link #close} waits for a listener's last callback. */
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(15);
 
     /** Time for all releases after a lost term. The former leader may be exiting, and works until {@link #close} returns. */
     private static final Duration CLOSE_LIMIT_AFTER_LOSS = Duration.ofMillis(250);
 
-    /** What a store says with 429, in place of 401, after several refused tokens from one address. */
+    /** Text of the 429 response that a store sends in place of 401 after several invalid tokens from one address. */
     private static final String THROTTLED_TOKEN = "too many invalid tokens";
 
     private final String name;
@@ -134,7 +135,10 @@ final class Supervisor {
         }
     }
 
-    /** The retries of a recipe cause the throttling themselves, which would hide the refused token. */
+    /**
+     * Reports throttling for invalid tokens as {@code unauthenticated}. The retries of a recipe cause that throttling
+     * themselves, and it would hide the refused token.
+     */
     private static RuntimeException explained(RuntimeException failure) {
         if (failure instanceof AshlarException known
                 && known.getCause() == null
@@ -250,7 +254,9 @@ final class Supervisor {
         }
     }
 
-    /** An interrupt limits a release to {@link Sender#CLEANUP_LIMIT}. */
+    /**
+     * Runs a release with the thread's interrupt flag set, which limits the release to {@link Sender#CLEANUP_LIMIT}.
+     */
     private static void briefly(Runnable release) {
         boolean wasInterrupted = Thread.interrupted();
         Thread.currentThread().interrupt();
@@ -301,7 +307,7 @@ final class Supervisor {
         }
     }
 
-    /** Ends the task, and waits for that unless a listener calls. */
+    /** Ends the task and waits for its end. Does not wait when the task's own listener is the caller. */
     void close() {
         closeAll(List.of(this));
     }

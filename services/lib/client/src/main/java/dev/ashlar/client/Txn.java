@@ -143,7 +143,7 @@ public final class Txn {
         return Base64.getEncoder().encodeToString(value);
     }
 
-    /** The first key, which names the shard. */
+    /** The first key, which determines the shard. */
     String key() {
         for (List<Map<String, Object>> each : List.of(compares, then, otherwise)) {
             if (!each.isEmpty()) {

@@ -54,7 +54,10 @@ public final class Watch implements AutoCloseable {
         this.reader = Java21.start("ashlar-watch", this::read);
     }
 
-    /** Returns it when a store has opened it, and throws why none has. */
+    /**
+     * Waits until a store has opened this watch, and returns the watch. Otherwise closes the watch and throws the
+     * reason.
+     */
     Watch awaitBegin(Duration limit) {
         try {
             begun.get(limit.toNanos(), TimeUnit.NANOSECONDS);

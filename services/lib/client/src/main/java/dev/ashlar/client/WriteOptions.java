@@ -126,7 +126,10 @@ public final class WriteOptions {
         return new WriteOptions(changed, ttl, lease, held);
     }
 
-    /** For one call: what it lacks is made up, and what its kind does not take is refused. */
+    /**
+     * Returns the headers for one call, with a random idempotency key unless one is set. Throws for an option that this
+     * kind of call does not accept.
+     */
     Map<String, String> headers(String what, boolean conditions, boolean values) {
         if (!values && (ttl.isPresent() || headers.containsKey(CONTENT_TYPE) || headers.containsKey(IF_NONE_MATCH))) {
             throw wrong(what + " takes no ttl, no content type and no absence");

@@ -8,7 +8,7 @@ public final class PreconditionFailedException extends AshlarException {
 
     private final long currentRevision;
 
-    /** @param currentRevision of the key, or -1 when there is no such key */
+    /** @param currentRevision the revision of the key, or -1 when there is no such key */
     public PreconditionFailedException(String code, int status, String detail, long currentRevision) {
         super(code, status, detail);
         this.currentRevision = currentRevision;

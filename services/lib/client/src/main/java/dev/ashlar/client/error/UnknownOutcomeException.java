@@ -11,7 +11,7 @@ public final class UnknownOutcomeException extends AshlarException {
 
     private final String idempotencyKey;
 
-    /** @param idempotencyKey that the write carried, or empty */
+    /** @param idempotencyKey the key that the write carried, or empty */
     public UnknownOutcomeException(String detail, Optional<String> idempotencyKey) {
         super("timeout", 0, detail);
         this.idempotencyKey = idempotencyKey.orElse("");

@@ -4,10 +4,10 @@ import java.net.URI;
 import java.net.http.HttpHeaders;
 
 /**
- * What an endpoint answered. Nobody compares answers or changes a body.
+ * The response of an endpoint. Responses are never compared, and the body must not be modified.
  *
- * @param perhapsDone whether an earlier try of the call may have been applied without an answer: a release that is told
- *     "nobody holds it" may have released it itself
+ * @param perhapsDone whether an earlier attempt of the call may have been applied without a response. For example, a
+ *     release that finds the lock free may have freed the lock in that attempt
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record Answer(URI from, int status, HttpHeaders headers, byte[] body, boolean perhapsDone) {

@@ -13,14 +13,20 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
-/** Reads one answer of HTTP/1.1 (RFC 9112). A connection that ends too early is an {@link IOException}. */
+/** Reads one HTTP/1.1 response (RFC 9112). A connection that ends too early is an {@link IOException}. */
 final class AnswerReader {
     private static final int LINE_BYTES_MAX = 64 << 10;
     private static final int HEADERS_MAX = 1_000;
-    /** As the client of the JDK says it: a server that speaks TLS responds with other bytes, or not at all. */
+    /**
+     * Error message for a response that is not HTTP, worded like that of the JDK's client. A server that expects TLS
+     * responds with other bytes, or not at all.
+     */
     private static final String NO_HTTP = "the header received no bytes of HTTP";
 
-    /** A class instead of a lambda, which costs a process that ends soon more than the answer. */
+    /**
+     * Header filter that accepts every header. It is a class because linking a lambda costs a short-lived process more
+     * time than reading the response.
+     */
     private static final class All implements BiPredicate<String, String> {
         @Override
         public boolean test(String name, String value) {
@@ -91,7 +97,7 @@ final class AnswerReader {
         return length.isEmpty() ? in.readAllBytes() : exactly(number(length, 10));
     }
 
-    /** With different lengths, nobody knows where the body ends (RFC 9112, 6.3). */
+    /** Throws if the Content-Length headers differ, since the end of the body is then unknown (RFC 9112, 6.3). */
     static void requireOneLength(List<String> contentLengths) throws IOException {
         for (String length : contentLengths) {
             if (!length.equals(contentLengths.get(0))) {
@@ -132,7 +138,7 @@ final class AnswerReader {
                 return number;
             }
         } catch (NumberFormatException notANumber) {
-            // Told below.
+            // Reported below, like a negative number.
         }
         throw new IOException("a length cannot be read: " + text);
     }

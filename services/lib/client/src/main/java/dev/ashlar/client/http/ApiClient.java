@@ -13,14 +13,14 @@ import java.util.concurrent.CountDownLatch;
 
 import dev.ashlar.client.error.AshlarException;
 
-/** Sends one {@link Call} after another to the first of several servers that can serve it. Threads may share it. */
+/** Sends each {@link Call} to the first of several servers that can serve it. Thread-safe. */
 public final class ApiClient implements AutoCloseable {
     private static final Duration STREAM_TIMEOUT = Duration.ofMinutes(10);
 
     private final Connection connection;
     private final boolean patient;
     private final Transport transport;
-    /** For writes of single keys. */
+    /** The transport for writes of single keys, which may batch them. */
     private final Transport gathered;
 
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -35,20 +35,24 @@ public final class ApiClient implements AutoCloseable {
     }
 
     /**
-     * Tries until the timeout, also while nobody can be reached: for programs, which outlive a restart of the servers.
+     * Returns a client that retries until the timeout, even while no server can be reached. For programs, which outlive
+     * a restart of the servers.
      */
     public static ApiClient patient(Connection connection) {
         return new ApiClient(connection, true, pooled(connection));
     }
 
-    /** Gives up as soon as nobody can be reached at all: for people, who want to know. */
+    /**
+     * Returns a client that fails as soon as no server can be reached. For interactive use, where the user wants to
+     * know at once.
+     */
     public static ApiClient impatient(Connection connection) {
         return new ApiClient(connection, false, pooled(connection));
     }
 
     /**
-     * The same for a process that makes a few calls and ends: it starts in a tenth of the time, and opens a connection
-     * for each call. An interrupt does not end a call.
+     * Like {@link #impatient}, for a process that makes a few calls and exits. This client starts in a tenth of the
+     * time, and opens a connection for each call. An interrupt does not end a call.
      */
     public static ApiClient brief(Connection connection) {
         return new ApiClient(connection, false, new OneSocket(connection));
@@ -77,12 +81,12 @@ public final class ApiClient implements AutoCloseable {
         return new Call(call.method(), call.path(), headers, call.body());
     }
 
-    /** The response, or an {@link AshlarException} that says what went wrong when it is not a success. */
+    /** Sends a call and returns the response. Throws an {@link AshlarException} unless the response is a success. */
     public Answer ask(Call call) throws InterruptedException {
         return ask(call, Route.inOrder(connection.endpoints()));
     }
 
-    /** The same, by a route of its own. */
+    /** Like {@link #ask(Call)}, with the given route. */
     public Answer ask(Call call, Route route) throws InterruptedException {
         Answer answer = send(call, route);
         if (!answer.ok()) {
@@ -91,25 +95,30 @@ public final class ApiClient implements AutoCloseable {
         return answer;
     }
 
-    /** The response, whatever its status; throws when nobody was there, or the outcome of a write is unknown. */
+    /**
+     * Sends a call and returns the response, whatever its status. Throws if no server can be reached, or the outcome of
+     * a write is unknown.
+     */
     public Answer send(Call call) throws InterruptedException {
         return send(call, Route.inOrder(connection.endpoints()));
     }
 
-    /** The same, by a route of its own. */
+    /** Like {@link #send(Call)}, with the given route. */
     public Answer send(Call call, Route route) throws InterruptedException {
         return new Attempts(transport, connection, patient, closed, withCommonHeaders(call), route).run();
     }
 
-    /** The same for a write of one key, which may share a request with those of other threads. */
+    /**
+     * Like {@link #send(Call, Route)}, for a write of one key, which may be batched with the writes of other threads.
+     */
     public Answer sendGathered(Call call, Route route) throws InterruptedException {
-        // A shared request has no headers of its calls.
+        // A batch does not carry the headers of its calls, so writes are not batched while there are common headers.
         return commonHeaders.isEmpty()
                 ? new Attempts(gathered, connection, patient, closed, call, route).run()
                 : send(call, route);
     }
 
-    /** Sends it once, to one server. */
+    /** Sends a call to one server, without retries. */
     public Answer once(URI endpoint, Call call) throws IOException, InterruptedException {
         return transport.send(endpoint, withCommonHeaders(call), connection.timeout());
     }
@@ -126,8 +135,9 @@ public final class ApiClient implements AutoCloseable {
     }
 
     /**
-     * The body of a response as it comes, from the first endpoint that gives it; an {@link AshlarException} otherwise.
-     * To be closed. A body that breaks off ends with an {@link IOException}: it is not asked for again.
+     * Sends a GET, and returns the body as a stream from the first endpoint that serves it. Throws an
+     * {@link AshlarException} if none does. The caller must close the stream. A body that is cut off ends with an
+     * {@link IOException}, and is not requested again.
      */
     public InputStream stream(String path) throws InterruptedException {
         Failures failures = new Failures();

@@ -15,21 +15,23 @@ import java.util.concurrent.TimeUnit;
 import dev.ashlar.client.error.UnreachableException;
 
 /**
- * The tries of one call.
+ * The retry loop of one call.
  *
  * <ol>
- *   <li>The route says whom to ask, round after round, until the timeout. While there is another one to ask, a try gets
- *       a third of the time that is left, so that a server which hangs does not use up all of it.
- *   <li>One that cannot be reached, breaks off or says that it comes later ({@link Verdict}) is followed by the next
- *       one; the one that {@code Ashlar-Leader} names comes first, once a round.
+ *   <li>The {@link Route} lists the servers to try in each round. Rounds repeat until the timeout. While the round has
+ *       another server, an attempt gets a third of the time that is left, so that a server which hangs does not use up
+ *       all of it.
+ *   <li>If a server cannot be reached, drops the connection or returns a retryable error ({@link Verdict}), the next
+ *       server is tried. Once a round, the server that {@code Ashlar-Leader} names goes first.
  *   <li>Between rounds there is a pause that doubles, with jitter, and is never shorter than {@code Retry-After}. No
- *       round begins in the last moment: a write that is cut off in it would be unknown for nothing. A call that must
- *       not wait for anybody ends with the first round in which nobody could be reached, and every call when its client
- *       is closed.
+ *       round begins just before the timeout, which would cut off a write and needlessly make its outcome unknown. The
+ *       call of an {@linkplain ApiClient#impatient impatient} client ends after the first round in which no server
+ *       could be reached. Every call ends when its client is closed.
  *   <li>A request whose token is refused is sent again if the token file has a new one.
- *   <li>Any other response is final, with one exception (S4): a write of which a try broke off or was reported as
- *       unknown may have been applied. Then only a response that holds for that try too tells the outcome; without one
- *       it is unknown, whatever a later try was told.
+ *   <li>Any other response is final, with one exception (promise S4 in docs/architecture.md): a write may have been
+ *       applied if one of its attempts lost its connection or had an unknown outcome. Then only a response that also
+ *       holds for that attempt ({@link Verdict#DECIDED}) settles the outcome. Without such a response the outcome is
+ *       unknown, whatever error a later attempt got.
  * </ol>
  */
 final class Attempts {
@@ -52,7 +54,7 @@ final class Attempts {
     private boolean arrived;
     private boolean timedOut;
 
-    /** @param closed open as long as the client is */
+    /** @param closed a latch that is released when the client is closed */
     Attempts(
             Transport transport,
             Connection connection,
@@ -173,8 +175,9 @@ final class Attempts {
     }
 
     /**
-     * Whether a success is that of an Ashlar server, and not of an ingress or a login page that serves every path. A value
-     * may be anything and a deletion has no body, so those must have a revision. Other responses of the API are no pages.
+     * Whether a success is that of an Ashlar server, and not of an ingress or a login page that serves every path. A
+     * value may be anything and a deletion has no body, so those must have a revision. Other responses of the API are
+     * never HTML.
      */
     private boolean isOfAshlar(Answer answer) {
         String path = call.path();

@@ -5,8 +5,8 @@ import java.util.Optional;
 
 /**
  * A request that may be sent more than once: a read, a write that carries an Idempotency-Key, so that a repetition
- * applies once (S4), or one whose repetition changes nothing by its nature (a lock of the same owner, an order to
- * coordinators). A put with a lease is the exception: see {@link #isRepeatable}.
+ * applies once (promise S4 in docs/architecture.md), or a write that is idempotent by nature (a lock of the same owner,
+ * an order to coordinators). A put with a lease is the exception: see {@link #isRepeatable}.
  *
  * @param path path and query, percent-encoded
  */

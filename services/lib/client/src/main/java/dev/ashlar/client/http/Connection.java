@@ -13,7 +13,7 @@ import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
- * How servers are reached that stand in for each other.
+ * The settings for reaching a set of interchangeable servers.
  *
  * @param endpoints base URLs, in the order in which they are asked
  * @param token for {@code Authorization: Bearer}
@@ -83,7 +83,10 @@ public record Connection(
                 && !refused.equals(Optional.of(tokenFile.get().reread()));
     }
 
-    /** The path that is sent for a call. Every transport asks here, so that no call for keys can miss its keyspace. */
+    /**
+     * The path that is sent for a call. Every transport calls this method, so that no call for keys can miss its
+     * keyspace.
+     */
     String target(String path) {
         // With one shard, the keyspace default has the keys of /v1/kv, and so shares their locks.
         if (keyspace.equals(Optional.of(DEFAULT_KEYSPACE)) && path.startsWith("/v1/locks/")) {
@@ -94,12 +97,12 @@ public record Connection(
                 : path;
     }
 
-    /** A client of the JDK for it; to be closed by who asks for it. */
+    /** Creates a JDK HTTP client with this connection's trust. The caller must close it. */
     public HttpClient newHttp() {
         return Tls.client(trust).build();
     }
 
-    /** A request that shows the token. */
+    /** Returns a request builder with the URL of a call and the bearer token. */
     public HttpRequest.Builder request(URI endpoint, String path) {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(endpoint + target(path))).version(HttpClient.Version.HTTP_1_1);
@@ -107,7 +110,7 @@ public record Connection(
         return request;
     }
 
-    /** Without the token. */
+    /** Returns a description that omits the token. */
     @Override
     public String toString() {
         return "Connection" + endpoints;

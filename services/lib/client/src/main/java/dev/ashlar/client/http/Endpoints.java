@@ -36,7 +36,7 @@ public final class Endpoints {
                 return uri;
             }
         } catch (IllegalArgumentException notAUri) {
-            // Told below.
+            // Reported below, like a URI that is not a valid endpoint.
         }
         throw AshlarException.notSent(
                 ErrorCode.INVALID_ARGUMENT, "'" + text + "' is not an endpoint such as http://127.0.0.1:8080");

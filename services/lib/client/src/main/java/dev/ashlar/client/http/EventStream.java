@@ -25,15 +25,16 @@ import dev.ashlar.client.error.UnreachableException;
  * <ol>
  *   <li>A connection that ends, breaks, or misses a heartbeat is replaced by one to the next
  *       endpoint, with the id of the last event that was taken: nothing is missed or seen twice.
- *   <li>When nobody can be reached for the timeout, that is the end. Each endpoint gets its share of that time.
- *   <li>The statuses 429 and 502 to 504 count as not reached. Any other error is the end too: the cursor is too old,
+ *   <li>The stream fails when no endpoint can be reached for the length of the timeout. Each endpoint gets its share of
+ *       that time.
+ *   <li>The statuses 429 and 502 to 504 count as unreachable. Any other error ends the stream: the cursor is too old,
  *       the request is wrong, or the token is refused and the token file has no new one.
  * </ol>
  *
- * <p>One thread reads; any may {@link #close}.
+ * <p>One thread reads; any thread may {@link #close}.
  */
 public final class EventStream implements AutoCloseable {
-    /** An event with the id to go on after it. */
+    /** An event. {@code id} is the cursor from which a stream resumes after this event. */
     public record Event(String id, String name, String data) {
         /** Whether the event is a put or a deletion. */
         public boolean isChange() {
@@ -66,7 +67,7 @@ public final class EventStream implements AutoCloseable {
     private final String path;
     private String lastId = "";
     private Optional<String> sentToken = Optional.empty();
-    /** Since when there is no connection. */
+    /** {@link System#nanoTime} since which the stream has had no connection. */
     private long aloneNanos = System.nanoTime();
 
     /** The body that is being read; null between connections. */
@@ -74,19 +75,22 @@ public final class EventStream implements AutoCloseable {
 
     private volatile boolean closed;
 
-    /** @param connection its timeout is how long to try while nobody responds */
+    /** @param connection the servers; its timeout limits how long the stream retries while no server responds */
     public EventStream(Connection connection, String path) {
         this(new SharedHttp(connection), connection, path);
     }
 
-    /** The same on an HTTP client that has other users. */
+    /** Creates a stream that uses a shared HTTP client. */
     public EventStream(SharedHttp http, Connection connection, String path) {
         this.connection = connection;
         this.http = http.use();
         this.path = path;
     }
 
-    /** Gives every event, until it is closed; the consumer ends it by an exception, too. */
+    /**
+     * Passes every event to the consumer until this stream is closed. The consumer can also end the reading by
+     * throwing.
+     */
     public void read(Consumer<Event> events) throws InterruptedException {
         readBlocks(SILENCE_MAX, event -> {
             if (!event.name().isEmpty()) {
@@ -96,8 +100,9 @@ public final class EventStream implements AutoCloseable {
     }
 
     /**
-     * Follows a watch. Unlike {@link #read}, it also gives heartbeats, as events without a name. When a store ends the
-     * watch, it resumes if it can, and otherwise throws an {@link AshlarException} with the store's code and status 0.
+     * Follows a watch. Unlike {@link #read}, this method also delivers heartbeats, as events without a name. When a
+     * store ends the watch, this method resumes the watch if it can, and otherwise throws an {@link AshlarException}
+     * with the store's code and status 0.
      */
     public void follow(Consumer<Event> events) throws InterruptedException {
         readBlocks(WATCH_SILENCE_MAX, event -> {
@@ -195,7 +200,10 @@ public final class EventStream implements AutoCloseable {
         return Duration.ofMillis(Math.max(TRY_MS_MIN, share.toMillis()));
     }
 
-    /** Reads events as WHATWG HTML 9.2.6 has them: a field may lack its blank, its value, or the colon. */
+    /**
+     * Reads events as WHATWG HTML 9.2.6 specifies them: a field may lack the space after the colon, its value, or the
+     * colon.
+     */
     private void lines(InputStream body, Consumer<Event> events) throws IOException {
         BufferedReader lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
         String id = lastId;

@@ -13,7 +13,7 @@ import javax.net.ssl.SSLHandshakeException;
 
 import dev.ashlar.client.error.UnreachableException;
 
-/** Whom a call could not be sent to, and why. One thread. */
+/** The endpoints at which a call has failed, with the reasons. Not thread-safe. */
 public final class Failures {
     private final Map<URI, String> reasons = new LinkedHashMap<>();
     private boolean untrusted;
@@ -23,7 +23,7 @@ public final class Failures {
         untrusted |= Tls.untrusted(failure);
     }
 
-    /** Whether the request cannot have been read by anybody. */
+    /** Whether the failure happened before any server could have read the request. */
     static boolean neverArrived(IOException failure) {
         return failure instanceof ConnectException
                 || failure instanceof HttpConnectTimeoutException

@@ -19,25 +19,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Writes of single keys that threads make at the same moment, in one request.
+ * Batches the concurrent single-key writes of several threads into one request.
  *
  * <ol>
  *   <li>While fewer than {@value #REQUESTS_MAX} requests with writes are in flight to a server, a write is sent at once
- *       and alone. Those that come later wait, and share the next request when one of these has ended.
- *   <li>Each write gets the response that it would have got alone, or the failure of the request. So whoever made it
- *       repeats it as any other call: its Idempotency-Key is in the batch, too.
- *   <li>A write goes alone when no item of a batch can say it ({@link KeyWrite}), when it has waited for
+ *       and alone. Further writes wait, and are sent as one batch when a request in flight has ended.
+ *   <li>Each write gets the response that it would have got alone, or the failure of the request. So the caller retries
+ *       the write like any other call: its Idempotency-Key is in the batch, too.
+ *   <li>A write is sent alone when no batch item can express it ({@link KeyWrite}), when it has waited for
  *       {@value #WAIT_MS_MAX} ms, and when the batch was refused as a whole.
  * </ol>
  *
- * <p>Threads share it.
+ * <p>Thread-safe.
  */
 final class GatheredWrites implements Transport {
-    /** With one, the server would be idle while responses travel. */
+    /**
+     * Requests in flight to one server before writes are batched. With only one, the server would be idle while
+     * responses are in transit.
+     */
     static final int REQUESTS_MAX = 4;
 
     private static final int ITEMS_MAX = 256;
-    /** Many proxies take 1 MiB. */
+    /** Limit for the JSON of all items of a batch. Many proxies limit a body to 1 MiB. */
     private static final int ITEM_CHARS_MAX = 512 << 10;
 
     private static final long WAIT_MS_MAX = 500;
@@ -119,7 +122,7 @@ final class GatheredWrites implements Transport {
             return free;
         }
 
-        /** The same; otherwise the write is in the queue. */
+        /** Like {@link #begins}, but queues the write if no request may be sent now. */
         synchronized boolean beginsOrWaits(Waiting write) {
             boolean begins = begins();
             if (!begins) {
@@ -132,7 +135,7 @@ final class GatheredWrites implements Transport {
             return queue.remove(write);
         }
 
-        /** A request has ended: those that wait go in its place. */
+        /** Records the end of a request, and sends the waiting writes as a batch in its place. */
         void ended() {
             List<Waiting> next = next();
             if (!next.isEmpty()) {
@@ -201,7 +204,8 @@ final class GatheredWrites implements Transport {
                 writes.forEach(one -> one.answer.complete(Optional.of(one.write.answer(answer, item.next()))));
                 return;
             }
-            // What is told of all holds for each, but for what is wrong with the batch: then nothing was written.
+            // An error of the whole batch applies to each write. The exception is a 4xx that rejects the batch itself:
+            // nothing was written, and each write is sent alone.
             boolean batchIsWrong = answer.status() / 100 == 4 && answer.status() != 401 && answer.status() != 429;
             refusesBatches |= batchIsWrong && answer.status() != 400;
             writes.forEach(one -> one.answer.complete(batchIsWrong ? Optional.empty() : Optional.of(answer)));

@@ -3,8 +3,8 @@ package dev.ashlar.client.http;
 import java.net.http.HttpClient;
 
 /**
- * Virtual threads and the end of an HTTP client, which Java has from 21 on. The classes of the client are for Java 17,
- * so they find both by reflection; native images need no configuration for it, since all names are constants.
+ * Virtual threads and the shutdown of an HTTP client, which Java has from 21 on. The classes of the client are for Java
+ * 17, so they find both by reflection; native images need no configuration for it, since all names are constants.
  */
 public final class Java21 {
     private Java21() {}
@@ -25,8 +25,8 @@ public final class Java21 {
     }
 
     /**
-     * Breaks off the requests of a client and closes its connections. Before Java 21 requests end by their timeout, and
-     * connections when the client is garbage.
+     * Aborts the requests of a client and closes its connections. Before Java 21 requests end by their timeout, and
+     * connections when the client is garbage-collected.
      */
     public static void shutdownNow(HttpClient http) {
         try {

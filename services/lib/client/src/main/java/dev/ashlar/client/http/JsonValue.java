@@ -12,16 +12,17 @@ import java.util.Map;
 import dev.ashlar.client.error.AshlarException;
 
 /**
- * A value of JSON: a text, a number, true, false, null, a list or an object; or nothing, where a path leads nowhere.
- * What is asked for as another type gives the empty text, 0 or false, as a field of a newer or older server would.
+ * An immutable JSON value: a string, a number, true, false, null, an array or an object; or {@link #NOTHING} for a
+ * missing field. Reading a value as another type gives the empty string, 0 or false, as reading a field that a newer or
+ * older server omits does.
  *
- * <p>Instead of a library, whose start takes longer than most calls of a command line. Nobody changes a value.
+ * <p>This class replaces a JSON library, whose initialization takes longer than most calls of the command line.
  */
 public final class JsonValue implements Iterable<JsonValue> {
     /** A number as it was written: no digit is lost. */
     record Digits(String text) {}
 
-    /** Where a path leads nowhere. */
+    /** The value of a missing field. */
     public static final JsonValue NOTHING = new JsonValue(Kind.NOTHING);
 
     private enum Kind {
@@ -34,12 +35,17 @@ public final class JsonValue implements Iterable<JsonValue> {
         this.value = value;
     }
 
-    /** Reads one value; what is no JSON is an {@link IOException} with the place. */
+    /**
+     * Parses one JSON value. Invalid JSON causes an {@link IOException}, which names the position of a syntax error.
+     */
     public static JsonValue parse(byte[] json) throws IOException {
         return new JsonReader(json).document();
     }
 
-    /** The value of an answer; a server that answers anything else is not an Ashlar server. */
+    /**
+     * Parses the body of a response. Throws {@code not_understood} if the body is not JSON, since the server is then
+     * not an Ashlar server.
+     */
     public static JsonValue of(Answer answer) {
         try {
             return parse(answer.body());
@@ -57,7 +63,7 @@ public final class JsonValue implements Iterable<JsonValue> {
                         + start.replaceAll("\\p{Cntrl}", " ") + "'). Is it the right address?");
     }
 
-    /** The field, or nothing. */
+    /** The field with this name, or {@link #NOTHING}. */
     public JsonValue path(String field) {
         if (value instanceof Map<?, ?> fields && fields.get(field) instanceof JsonValue found) {
             return found;
@@ -74,7 +80,7 @@ public final class JsonValue implements Iterable<JsonValue> {
         return asText("");
     }
 
-    /** The same, with what stands for null, nothing, lists and objects. */
+    /** Like {@link #asText()}, but returns {@code otherwise} for null, a missing field, an array and an object. */
     public String asText(String otherwise) {
         return value instanceof String || value instanceof Boolean
                 ? value.toString()
@@ -114,7 +120,7 @@ public final class JsonValue implements Iterable<JsonValue> {
         return value instanceof Map;
     }
 
-    /** The fields in their order; none of anything but an object. */
+    /** The fields of an object in their order; empty for any other value. */
     @SuppressWarnings("unchecked")
     public Map<String, JsonValue> fields() {
         return value instanceof Map ? (Map<String, JsonValue>) value : Map.of();
@@ -125,7 +131,7 @@ public final class JsonValue implements Iterable<JsonValue> {
         return value instanceof List<?> items ? items.size() : 0;
     }
 
-    /** The items of a list; none of anything else. */
+    /** The items of an array; empty for any other value. */
     @Override
     @SuppressWarnings("unchecked")
     public Iterator<JsonValue> iterator() {
@@ -145,7 +151,7 @@ public final class JsonValue implements Iterable<JsonValue> {
         return json.toString();
     }
 
-    /** An object with these names and values in turn; null values are left out. */
+    /** An object from alternating names and values; null values are left out. */
     public static Map<String, Object> object(Object... namesAndValues) {
         Map<String, Object> object = new LinkedHashMap<>();
         for (int i = 0; i < namesAndValues.length; i += 2) {

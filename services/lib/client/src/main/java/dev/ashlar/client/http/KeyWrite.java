@@ -10,23 +10,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The put or deletion of one key as an item of {@code POST /v1/batch}, and the answer of that item as the answer that
- * the request would have had alone. Immutable.
+ * Converts the put or deletion of one key into an item of {@code POST /v1/batch}, and that item's result into the
+ * response that the write would have got alone. Immutable.
  *
- * @param item JSON
+ * @param item the batch item, as JSON
  * @param ifAbsent whether the write is refused when there is such a key
  */
 record KeyWrite(String item, boolean ifAbsent) {
-    /** Larger values go alone: base64 makes them a third larger, and others would wait for them. */
+    /** Largest value that is batched. Base64 makes values a third larger, and other writes would wait for them. */
     static final int VALUE_BYTES_MAX = 16 << 10;
 
     private static final String KEYS = "/v1/kv/";
     private static final String TTL = "?ttl=";
     private static final String QUOTED_REVISION = "\"[1-9]\\d{0,17}\"";
-    /** What an item can say. A lock that must be held applies to a whole batch. */
+    /**
+     * The headers that a batch item can express. The fencing header is not among them, since it applies to a whole
+     * batch.
+     */
     private static final List<String> HEADERS = List.of("Idempotency-Key", "If-Match", "If-None-Match", "Content-Type");
 
-    /** Nothing for a call that no item can replace. */
+    /** Returns the batch item for a call; empty if no item can express the call. */
     static Optional<KeyWrite> of(Call call) {
         int query = call.path().indexOf('?');
         boolean put = call.method().equals("PUT");
@@ -74,10 +77,10 @@ record KeyWrite(String item, boolean ifAbsent) {
     }
 
     /**
-     * The answer of the write alone.
+     * Returns the response that the write would have got alone.
      *
-     * @param batch the answer of the batch
-     * @param answer what it says of this item
+     * @param batch the response to the batch
+     * @param answer the result of this item in that response
      */
     Answer answer(Answer batch, JsonValue answer) {
         Map<String, List<String>> headers = new LinkedHashMap<>();

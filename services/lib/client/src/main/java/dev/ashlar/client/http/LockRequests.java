@@ -23,7 +23,8 @@ public record LockRequests(String name, String owner, String ttl) {
 
     /**
      * Waits for the lock, and returns the last response. Each request waits for only a slice of the time, so that a
-     * frozen store can be told from one that waits. The slice also fits the shorter attempt that follows a frozen store.
+     * frozen store can be distinguished from a store that waits for the lock. The slice also fits the shorter attempt
+     * that follows a frozen store.
      *
      * @param timeout of one call
      */

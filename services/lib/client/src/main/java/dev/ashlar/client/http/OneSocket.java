@@ -60,8 +60,8 @@ final class OneSocket implements Transport {
     }
 
     /**
-     * A request on its way. The response is read meanwhile: a server that refuses a request may respond before it has read
-     * all, and then read no more. Ends with the connection.
+     * Thread that writes a request while the caller reads the response. A server that refuses a request may respond
+     * before it has read the whole request, and then stop reading. The thread ends with the connection.
      */
     private static final class Writing extends Thread {
         private final OutputStream to;
@@ -84,7 +84,10 @@ final class OneSocket implements Transport {
             }
         }
 
-        /** The response; without one, the first thing that went wrong. */
+        /**
+         * Reads the response. If reading fails other than by a timeout, throws the failure of the write if there was
+         * one, since that came first.
+         */
         Answer answered(AnswerReader reader, URI endpoint, Call call) throws IOException {
             try {
                 return reader.read(endpoint, call);
@@ -177,7 +180,7 @@ final class OneSocket implements Transport {
         return (int) Math.max(1, (endNanos - System.nanoTime()) / 1_000_000);
     }
 
-    /** What a socket receives until a moment. */
+    /** Input stream of a socket whose reads time out at a deadline. */
     private static final class Timed extends InputStream {
         private final Socket socket;
         private final InputStream in;

@@ -8,7 +8,7 @@ import dev.ashlar.common.error.ErrorCode;
 
 /**
  * Paths and queries of the API with percent-encoding: every byte of UTF-8 that is not unreserved (RFC 3986) is encoded,
- * in keys all but the slash.
+ * except for the slashes in keys and lock names.
  */
 public final class Paths {
     private static final String UNRESERVED = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
@@ -49,7 +49,7 @@ public final class Paths {
         return query.toString();
     }
 
-    /** A text in which only unreserved characters stand for themselves. */
+    /** Percent-encodes every character of a text that is not unreserved. */
     public static String encoded(String text) {
         return encode(text, UNRESERVED);
     }

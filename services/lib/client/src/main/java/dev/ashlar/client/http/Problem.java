@@ -8,18 +8,21 @@ import dev.ashlar.client.error.UnknownOutcomeException;
 
 /** An error of the API (RFC 9457): the code, and what was wrong as one sentence. */
 public record Problem(String code, String detail, int status) {
-    /** What servers say of an address that none of their routes takes, under the code of a key that is not there. */
+    /**
+     * Start of the error detail for a path that no route serves. Servers send it with {@code not_found}, the code that
+     * a missing key has too.
+     */
     private static final String NO_ROUTE = "there is nothing at this address";
 
     /**
-     * Whether a key or a lock is not there: not so when the server does not know such an address, as another one would
-     * not.
+     * Whether a response says that a key or a lock does not exist. False for the 404 of a server that does not know the
+     * path, such as a server other than Ashlar.
      */
     public static boolean isNotFound(Answer answer) {
         return answer.status() == 404 && parse(answer).code.equals("not_found");
     }
 
-    /** The exception for an answer which is not a success. */
+    /** The exception for a response that is not a success. */
     public static AshlarException of(Answer answer) {
         Problem problem = parse(answer);
         return switch (problem.code) {
@@ -51,7 +54,7 @@ public record Problem(String code, String detail, int status) {
                         code, sentence(detail.isBlank() ? body.path("title").asText("") : detail), answer.status());
             }
         } catch (IOException notJson) {
-            // A proxy or another server answered; the status is all there is.
+            // A proxy or another kind of server has responded, so only the status is known.
         }
         return new Problem(
                 "http_" + answer.status(),

@@ -5,14 +5,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Whom to ask for one call. Used by one thread. */
+/** Selects the servers to try for one call. Used by one thread. */
 public interface Route {
-    /** Whom to ask one after the other in the next round; never empty. */
+    /** The servers to try in the next round, in order; never empty. */
     List<URI> round();
 
     /**
-     * The time after which a silent server is left for the next; empty when only the timeout counts. It doubles after each
-     * round in which it was reached, so that slow servers still succeed.
+     * The time after which an attempt at an unresponsive server is abandoned for the next server; empty when only the
+     * timeout counts. It doubles after each round in which it was reached, so that slow servers still succeed.
      */
     default Optional<Duration> attemptLimit() {
         return Optional.empty();
@@ -23,13 +23,13 @@ public interface Route {
         return Optional.empty();
     }
 
-    /** There was no connection, it broke, or no response came in time. */
+    /** Called when an attempt has failed: there was no connection, it broke, or no response came in time. */
     default void failed(URI endpoint) {}
 
-    /** The endpoint has responded, with any status. */
+    /** Called when an endpoint has responded, with any status. */
     default void answered(URI endpoint, Answer answer) {}
 
-    /** Always the same ones, in the same order. */
+    /** Returns a route that tries the same endpoints in the same order in every round. */
     static Route inOrder(List<URI> endpoints) {
         return () -> endpoints;
     }

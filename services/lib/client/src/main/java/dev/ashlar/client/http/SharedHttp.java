@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The one {@link HttpClient} of a client's calls, routing and watches. A watch may outlive its client, so the users are counted:
- * the first creates the {@code HttpClient}, and the last ends it. That of an application is never ended. Thread-safe.
+ * The one {@link HttpClient} of a client's calls, routing and watches. A watch may outlive its client, so the users are
+ * counted: the first creates the {@code HttpClient}, and the last shuts it down. An {@code HttpClient} that the
+ * application has supplied is never shut down. Thread-safe.
  */
 public final class SharedHttp {
     private static final long IDLE_THREAD_S = 60;
@@ -33,7 +34,10 @@ public final class SharedHttp {
         this(connection, Optional.empty());
     }
 
-    /** One user's reference. A closed one drops the client, because before Java 21 only the garbage collector ends that. */
+    /**
+     * One user's reference to the HTTP client. Closing it drops the reference, because before Java 21 only garbage
+     * collection shuts the client down.
+     */
     public final class Use implements AutoCloseable {
         private final AtomicReference<HttpClient> http;
 
@@ -41,7 +45,10 @@ public final class SharedHttp {
             this.http = new AtomicReference<>(http);
         }
 
-        /** Returns the client; after {@link #close}, fails as a request does that was never sent. */
+        /**
+         * Returns the client; after {@link #close}, throws a {@link ConnectException}, which marks a request as never
+         * sent.
+         */
         public HttpClient get() throws IOException {
             HttpClient open = http.get();
             if (open == null) {

@@ -22,13 +22,16 @@ import javax.net.ssl.TrustManagerFactory;
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.common.error.ErrorCode;
 
-/** Connections over TLS: whom they believe, and what is told when they do not come about. */
+/** TLS for the client: which CAs it trusts, and the error messages for failed connections. */
 public final class Tls {
     static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
     private Tls() {}
 
-    /** Believes the certificates of this PEM file alone; one that cannot be used is {@code invalid_argument}. */
+    /**
+     * Returns a context that trusts only the certificates of this PEM file. Throws {@code invalid_argument} if the file
+     * cannot be used.
+     */
     public static SSLContext trusting(String file) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
@@ -39,7 +42,7 @@ public final class Tls {
         }
     }
 
-    /** The same trust, for HTTP clients that make their own context. */
+    /** Returns the trust managers of {@link #trusting}, for HTTP clients that create their own context. */
     public static TrustManager[] trustManagers(String file) {
         try (InputStream in = Files.newInputStream(Path.of(file))) {
             Collection<? extends Certificate> certificates =
@@ -64,7 +67,7 @@ public final class Tls {
         }
     }
 
-    /** A client that believes whom it is told to, or the authorities of the system. */
+    /** Returns the builder of a client that trusts the CAs of the given context, or else those of the system. */
     static HttpClient.Builder client(Optional<SSLContext> trust) {
         HttpClient.Builder client =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
@@ -72,13 +75,13 @@ public final class Tls {
         return client;
     }
 
-    /** Whether the certificate of the server is of an authority that is not believed. */
+    /** Whether the failure means that the server's certificate is from a CA that is not trusted. */
     static boolean untrusted(IOException failure) {
         String text = String.valueOf(failure.getMessage());
         return failure instanceof SSLException && (text.contains("PKIX") || text.contains("certification path"));
     }
 
-    /** What went wrong, with advice, when TLS has to do with it. */
+    /** Describes a failure, with advice, if TLS may be its cause; otherwise empty. */
     static Optional<String> reason(IOException failure) {
         String text = String.valueOf(failure.getMessage());
         if (failure instanceof SSLException) {

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Sends one request to one server and reads the whole answer. Threads may share it. */
+/** Sends one request to one server and reads the whole response. Thread-safe. */
 interface Transport extends AutoCloseable {
     /** Fails with the exceptions of {@link HttpClient}. */
     Answer send(URI endpoint, Call call, Duration limit) throws IOException, InterruptedException;
@@ -26,7 +26,7 @@ interface Transport extends AutoCloseable {
     @Override
     void close();
 
-    /** The client of the JDK: keeps connections, for programs. */
+    /** Transport on the JDK's HTTP client, which pools connections. For long-running programs. */
     record Pooled(SharedHttp.Use http, Connection connection) implements Transport {
         Pooled(HttpClient given, Connection connection) {
             this(new SharedHttp(connection, Optional.of(given)).use(), connection);
@@ -39,7 +39,7 @@ interface Transport extends AutoCloseable {
             return answer(endpoint, response);
         }
 
-        /** The same without waiting; the answer comes on a thread of the client. */
+        /** Like {@link #send}, but asynchronous. The future completes on a thread of the HTTP client. */
         CompletableFuture<Answer> begin(URI endpoint, Call call, Duration limit) {
             try {
                 return http.get()

@@ -5,7 +5,9 @@ import java.nio.charset.StandardCharsets;
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.common.error.ErrorCode;
 
-/** Text as the API takes it. Java writes half of a surrogate pair as a question mark, and two keys would become one. */
+/**
+ * Strict UTF-8 encoding. Java encodes an unpaired surrogate as a question mark, so two different keys would become one.
+ */
 public final class Utf8 {
     private Utf8() {}
 

@@ -1,16 +1,13 @@
 package dev.ashlar.client.http;
 
 /**
- * What an answer says about what was done.
+ * Classifies a response by whether the request was applied, and whether to retry it.
  *
- * <table>
- * <caption>By status and code</caption>
- * <tr><td>503 {@code no_leader}, {@code draining}; 429</td><td>nothing, another time or place may do</td></tr>
- * <tr><td>502, 504, 503 without a code of the API</td><td>unknown, another time or place may tell</td></tr>
- * <tr><td>500</td><td>unknown, and will not become better</td></tr>
- * <tr><td>401, 403, other 503</td><td>nothing by this try</td></tr>
- * <tr><td>all others</td><td>what they say; they hold for an earlier try of the same call too</td></tr>
- * </table>
+ * <table> <caption>By status and code</caption> <tr><td>503 {@code no_leader}, {@code draining}; 429</td><td>not
+ * applied; retry later or at another server</td></tr> <tr><td>502, 504, 503 without a code of the API</td><td>outcome
+ * unknown; a retry may settle it</td></tr> <tr><td>500</td><td>outcome unknown; a retry does not help</td></tr>
+ * <tr><td>401, 403, other 503</td><td>not applied by this attempt</td></tr> <tr><td>all others</td><td>final, also for
+ * earlier attempts of the same call</td></tr> </table>
  */
 enum Verdict {
     LATER,
@@ -35,12 +32,12 @@ enum Verdict {
         };
     }
 
-    /** Whether to ask again. */
+    /** Whether to retry the request. */
     boolean comesLater() {
         return this == LATER || this == LATER_UNKNOWN;
     }
 
-    /** Whether a write that was answered so may have been applied. */
+    /** Whether a write with such a response may have been applied. */
     boolean leavesUnknown() {
         return this == LATER_UNKNOWN || this == UNKNOWN;
     }

@@ -1,7 +1,7 @@
 /**
- * The HTTP API from the caller's side: keys as paths, servers that stand in for each other, tries and their end, errors
- * as one code and one sentence. Used by the facade above it, and by the command line for the calls that are no business
- * of a program (coordinators, backup). Knows no leaders: a {@link dev.ashlar.client.http.Route} says whom to ask. Keeps
- * nothing between two calls.
+ * The HTTP layer of the client: paths for keys, failover between servers, retries and timeouts, and errors as one code
+ * and one sentence. Used by {@link dev.ashlar.client.AshlarClient}, and by the command line for the calls that
+ * applications do not need (coordinators, backup). This package knows no leaders: a
+ * {@link dev.ashlar.client.http.Route} selects the servers. It keeps no routing state between calls.
  */
 package dev.ashlar.client.http;

@@ -20,7 +20,7 @@ import dev.ashlar.client.http.JsonValue;
 /**
  * The part of {@code GET /v1/cluster} by which a client finds the leader of a key.
  *
- * @param stores HTTP addresses as they were told, unresolved, in the order of the answer
+ * @param stores HTTP addresses as the stores advertise them, unresolved, in the order of the response
  * @param names store names, in the same order
  * @param leaderOfShard index into {@code stores} for each shard, -1 when no leader is known
  */
@@ -28,16 +28,16 @@ public record LeaderMap(List<InetSocketAddress> stores, List<String> names, List
     static final Duration TIMEOUT = Duration.ofSeconds(2);
     static final String PATH = "/v1/cluster";
 
-    /** No cluster. */
+    /** The empty map, used while no cluster is known. */
     public static final LeaderMap NONE = new LeaderMap(List.of(), List.of(), List.of());
 
-    /** Asks the servers one after another until one answers; empty when none does. */
+    /** Asks the servers one after another until one responds; empty when none does. */
     public static Optional<LeaderMap> fetch(HttpClient http, Connection connection, List<URI> servers)
             throws InterruptedException {
         return view(http, connection, servers).map(LeaderMap::parse);
     }
 
-    /** The JSON of {@code GET /v1/cluster}, from the first server that answers. */
+    /** The JSON of {@code GET /v1/cluster}, from the first server that responds. */
     static Optional<JsonValue> view(HttpClient http, Connection connection, List<URI> servers)
             throws InterruptedException {
         for (URI server : servers) {

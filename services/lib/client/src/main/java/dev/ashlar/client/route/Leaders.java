@@ -25,19 +25,21 @@ import dev.ashlar.common.key.ShardHash;
  * Routes each key to the leader of its shard, or for a read to one of its voters.
  *
  * <ol>
- *   <li>A thread of its own fetches the map: at the first call, after a sign that it is wrong, and every 30 s. Never
- *       twice within a second. Calls never wait for it: without a map they go to the given endpoints, which forward.
- *   <li>It asks each leader itself once before calls go there. An address that a client outside of the cluster's
- *       network cannot reach costs no call anything; it is tried again after 1 s, 2 s, 4 s, and so on up to every 30 s.
+ *   <li>A background thread fetches the {@link LeaderMap}: at the first call, after a sign that the map is wrong, and
+ *       every 30 s, but never twice within a second. Calls never wait for that thread: without a map they go to the
+ *       given endpoints, which forward.
+ *   <li>The thread probes each leader once before calls go there. So an address that a client outside the cluster's
+ *       network cannot reach delays no call; the address is probed again after 1 s, 2 s, 4 s, and so on up to every 30
+ *       s.
  *   <li>An advertised address counts only if it reports the cluster ID of the given endpoints. Behind a mapped port, or
  *       after a pod's address was reused, another cluster may listen there.
- *   <li>Signs that the map is wrong: another store served than the one asked; no connection, a broken one or no response
- *       in time (then the address is not asked before it has responded to the thread again); {@code no_leader} and
- *       {@code draining}.
+ *   <li>Signs that the map is wrong: a store other than the addressed one served the call; no connection, a broken one
+ *       or no response in time (then no call goes to the address until it has responded to a probe again);
+ *       {@code no_leader} and {@code draining}.
  *   <li>The given endpoints follow the leader in each round, beginning with the one that responded last.
  * </ol>
  *
- * <p>Threads may share it.
+ * <p>Thread-safe.
  */
 public final class Leaders implements AutoCloseable {
     private static final long EVERY_MS = 30_000;
@@ -58,13 +60,16 @@ public final class Leaders implements AutoCloseable {
     private volatile boolean spreads;
     private volatile boolean closed;
     private Thread thread;
-    /** As a given endpoint last reported it. Used only by {@link #thread}. */
+    /** The cluster ID, as a given endpoint last reported it. Used only by {@link #thread}. */
     private String clusterId = "";
 
     /** The map, with the base URL of each store and the voters of each shard. */
     private record Known(LeaderMap map, List<URI> urls, Map<Integer, List<Integer>> voters) {}
 
-    /** What is known of an address: it responds, or it failed so many times in a row and may be tried again then. */
+    /**
+     * The state of an address: whether it responds, and if not, its consecutive failures and the time of its next
+     * probe.
+     */
     private record Address(boolean answers, int failures, long againNanos) {
         static final Address ANSWERS = new Address(true, 0, 0);
 
@@ -82,13 +87,13 @@ public final class Leaders implements AutoCloseable {
         this(new SharedHttp(connection), connection);
     }
 
-    /** The same on an HTTP client that has other users. */
+    /** Creates an instance that uses a shared HTTP client. */
     public Leaders(SharedHttp http, Connection connection) {
         this.connection = connection;
         this.http = http.use();
     }
 
-    /** The way of one call for a key. */
+    /** Returns the route of one call for a key. */
     public Route to(String key) {
         begin();
         Known now = known;
@@ -100,7 +105,7 @@ public final class Leaders implements AutoCloseable {
         return new Way(Optional.of(now.urls.get(leader)), now.map.names().get(leader));
     }
 
-    /** The way of a read that any voter of the key's shard may serve. The voters take turns. */
+    /** Returns the route of a read that any voter of the key's shard may serve. The voters take turns. */
     public Route toVoter(String key) {
         if (!spreads) {
             spreads = true;
@@ -113,7 +118,10 @@ public final class Leaders implements AutoCloseable {
         return voter >= 0 && serves(now.urls.get(voter)) ? new Way(Optional.of(now.urls.get(voter)), "") : to(key);
     }
 
-    /** Whether a store responds, and has not refused lately, as one does that is cut off from the others. */
+    /**
+     * Whether a store responds, and has not failed a call lately. A store that is partitioned from the others responds,
+     * but refuses calls.
+     */
     private boolean serves(URI url) {
         Long refused = refusedNanos.get(url);
         return answers(url)
@@ -131,7 +139,7 @@ public final class Leaders implements AutoCloseable {
         return connection.keyspace().isPresent() ? 0 : ShardHash.shardOf(key, shards);
     }
 
-    /** The way of a call that no single shard serves. */
+    /** Returns the route of a call that no single shard serves. */
     public Route anywhere() {
         return new Way(Optional.empty(), "");
     }
@@ -287,7 +295,7 @@ public final class Leaders implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Ends its thread. */
+    /** Stops the background thread, and releases the HTTP client. */
     @Override
     public void close() {
         closed = true;
