@@ -31,14 +31,16 @@ import dev.ashlar.client.http.Problem;
 import dev.ashlar.client.http.Utf8;
 
 /**
- * A client of an Ashlar cluster. Create one for the application by {@link #builder}, and share it: this class is thread-safe.
+ * A client of an Ashlar cluster. Create one for the application by {@link #builder}, and share it: this class is
+ * thread-safe.
  *
- * <p>Calls block, and are retried until the {@linkplain AshlarClientBuilder#timeout timeout}. A call that fails throws an
- * {@link AshlarException} with a stable code. It has then changed nothing, unless the exception is an
- * {@link UnknownOutcomeException}. If no store can be reached, the exception is an {@link UnreachableException}. An interrupt ends a
- * call with the code {@code interrupted} or an unknown outcome, and leaves the thread interrupted.
+ * <p>Calls block, and are retried until the {@linkplain AshlarClientBuilder#timeout timeout}. A call that fails throws
+ * an {@link AshlarException} with a stable code. It has then changed nothing, unless the exception is an
+ * {@link UnknownOutcomeException}. If no store can be reached, the exception is an {@link UnreachableException}. An
+ * interrupt ends a call with the code {@code interrupted} or an unknown outcome, and leaves the thread interrupted.
  *
- * <p>{@link #election}, {@link #register} and {@link #cache} return at once, and work in the background until they are closed.
+ * <p>{@link #election}, {@link #register} and {@link #cache} return at once, and work in the background until they are
+ * closed.
  */
 public final class AshlarClient implements AutoCloseable {
     static final String TEXT = "text/plain;charset=UTF-8";
@@ -63,7 +65,8 @@ public final class AshlarClient implements AutoCloseable {
     }
 
     /**
-     * Runs a call on a thread of its own, as in {@code client.async(it -> it.get("a"))}. From Java 21 on, the thread is virtual.
+     * Runs a call on a thread of its own, as in {@code client.async(it -> it.get("a"))}. From Java 21 on, the thread is
+     * virtual.
      *
      * @return a future that completes with the result or the exception of the call
      */
@@ -119,7 +122,8 @@ public final class AshlarClient implements AutoCloseable {
     }
 
     /**
-     * Writes a text in UTF-8, with options. The content type is {@code text/plain} unless the options have another, or a lease.
+     * Writes a text in UTF-8, with options. The content type is {@code text/plain} unless the options have another, or
+     * a lease.
      *
      * @throws PreconditionFailedException if the condition of the options does not hold
      * @since 0.6.0
@@ -189,8 +193,8 @@ public final class AshlarClient implements AutoCloseable {
     }
 
     /**
-     * Lists entries in the order of their keys. The stream fetches one page at a time, so a long list is no snapshot. It skips values
-     * above 1 MiB, which only etcd's API can write.
+     * Lists entries in the order of their keys. The stream fetches one page at a time, so a long list is no snapshot.
+     * It skips values above 1 MiB, which only etcd's API can write.
      */
     public Stream<Entry> scan(Scan scan) {
         return pages(scan).stream();
@@ -210,7 +214,10 @@ public final class AshlarClient implements AutoCloseable {
                 done.path("deleted").asLong(), done.path("atomic").asBoolean());
     }
 
-    /** Runs a transaction. A comparison that does not hold is a {@linkplain TxnResult#succeeded result}, not an exception. */
+    /**
+     * Runs a transaction. A comparison that does not hold is a {@linkplain TxnResult#succeeded result}, not an
+     * exception.
+     */
     public TxnResult txn(Txn txn) {
         return txn(txn, WriteOptions.NONE);
     }
@@ -229,8 +236,8 @@ public final class AshlarClient implements AutoCloseable {
     }
 
     /**
-     * Returns the latest changes of a key of {@code /v1/kv}, newest first. The history reaches back at most one hour, and a
-     * response ends early at 2 MiB of values.
+     * Returns the latest changes of a key of {@code /v1/kv}, newest first. The history reaches back at most one hour,
+     * and a response ends early at 2 MiB of values.
      *
      * @param limit the most changes to return, from 1 to 100
      * @since 0.6.0
@@ -250,7 +257,8 @@ public final class AshlarClient implements AutoCloseable {
     }
 
     /**
-     * Acquires a lock, and waits for it if necessary. After an unknown outcome the lock may stay held until its TTL ends.
+     * Acquires a lock, and waits for it if necessary. After an unknown outcome the lock may stay held until its TTL
+     * ends.
      *
      * <p>In a keyspace the lock is the key {@code name + ".lock"} with a lease, and so appears in lists and watches.
      *
@@ -263,9 +271,9 @@ public final class AshlarClient implements AutoCloseable {
     }
 
     /**
-     * Acquires a lock for a named owner, as {@link #lock(String, Duration, Duration)} does for a random one. An owner that already
-     * holds the lock gets it again with the same fencing token, and in a keyspace also with the same TTL. So callers that must exclude
-     * each other need different owners.
+     * Acquires a lock for a named owner, as {@link #lock(String, Duration, Duration)} does for a random one. An owner
+     * that already holds the lock gets it again with the same fencing token, and in a keyspace also with the same TTL.
+     * So callers that must exclude each other need different owners.
      */
     public Optional<HeldLock> lock(String name, String owner, Duration ttl, Duration wait) {
         return locks.acquire(name, owner, true, ttl, wait);
@@ -294,8 +302,8 @@ public final class AshlarClient implements AutoCloseable {
      *
      * @param name the name of the election, and of its {@linkplain #lock(String, Duration, Duration) lock}
      * @param candidate what {@link Election#leader} reports while this candidate leads, such as the name of the pod
-     * @param ttl how long a leader that has died keeps the others waiting, from 1 s to 1 hour. To outlast the failure of a store,
-     *     use 6 s or more
+     * @param ttl how long a leader that has died keeps the others waiting, from 1 s to 1 hour. To outlast the failure
+     *     of a store, use 6 s or more
      * @throws AshlarException if an argument is not valid
      * @since 0.6.0
      */
@@ -304,7 +312,8 @@ public final class AshlarClient implements AutoCloseable {
     }
 
     /**
-     * Joins an election without a listener; see {@link #election(String, String, Duration, Duration, Election.Listener)}.
+     * Joins an election without a listener; see {@link #election(String, String, Duration, Duration,
+     * Election.Listener)}.
      *
      * @since 0.7.0
      */
@@ -313,12 +322,12 @@ public final class AshlarClient implements AutoCloseable {
     }
 
     /**
-     * Joins an election as {@link #election(String, String, Duration, Election.Listener)} does, but gives a leader that is cut off
-     * time to stop. The leader is deposed at the renew deadline, and no successor is elected before the TTL ends. A pause of the
-     * process can use up that time.
+     * Joins an election as {@link #election(String, String, Duration, Election.Listener)} does, but gives a leader that
+     * is cut off time to stop. The leader is deposed at the renew deadline, and no successor is elected before the TTL
+     * ends. A pause of the process can use up that time.
      *
-     * @param renewDeadline how long a leader goes on without a successful renewal, from 1 s to the TTL. To outlast the failure of
-     *     a store, use 6 s or more
+     * @param renewDeadline how long a leader goes on without a successful renewal, from 1 s to the TTL. To outlast the
+     *     failure of a store, use 6 s or more
      * @throws AshlarException if an argument is not valid
      * @since 0.7.0
      */
@@ -355,10 +364,11 @@ public final class AshlarClient implements AutoCloseable {
     }
 
     /**
-     * Loads the keys below a prefix in the background, and follows their changes until the cache or this client is closed.
+     * Loads the keys below a prefix in the background, and follows their changes until the cache or this client is
+     * closed.
      *
-     * @param listener receives the first view, and each later one in which a key or a value differs. It runs on the cache's
-     *     thread, so the view does not advance meanwhile. An exception that it throws is logged
+     * @param listener receives the first view, and each later one in which a key or a value differs. It runs on the
+     *     cache's thread, so the view does not advance meanwhile. An exception that it throws is logged
      * @since 0.6.0
      */
     public PrefixCache cache(String prefix, Consumer<? super SortedMap<String, Entry>> listener) {
@@ -384,8 +394,8 @@ public final class AshlarClient implements AutoCloseable {
     }
 
     /**
-     * Watches the keys below a prefix, or all keys if the prefix is empty. This method returns when a store has opened the watch, so a
-     * later list and the watch leave no gap. The caller must close the watch.
+     * Watches the keys below a prefix, or all keys if the prefix is empty. This method returns when a store has opened
+     * the watch, so a later list and the watch leave no gap. The caller must close the watch.
      *
      * @throws UnreachableException if no store opens the watch within twice the timeout
      * @see #cache(String)
@@ -394,7 +404,10 @@ public final class AshlarClient implements AutoCloseable {
         return watch(prefix, "");
     }
 
-    /** Resumes a watch after a {@linkplain Watch#cursor cursor}. This method returns at once, unless the cursor is empty. */
+    /**
+     * Resumes a watch after a {@linkplain Watch#cursor cursor}. This method returns at once, unless the cursor is
+     * empty.
+     */
     public Watch watch(String prefix, String cursor) {
         return watch(prefix.isEmpty() ? Map.of() : Map.of("prefix", prefix), cursor);
     }
@@ -438,15 +451,16 @@ public final class AshlarClient implements AutoCloseable {
     }
 
     /**
-     * Closes this client with its elections, registrations and caches. Watches, locks and leases must be closed separately.
+     * Closes this client with its elections, registrations and caches. Watches, locks and leases must be closed
+     * separately.
      *
-     * <p>After an election has lost its leadership, and until that election reaches the cluster again, this method waits only for
-     * the listeners of leaderships that are not lost, and a quarter of a second for everything else. So a deposed leader can exit
-     * at once. A key or lock that is not released in that time expires.
+     * <p>After an election has lost its leadership, and until that election reaches the cluster again, this method
+     * waits only for the listeners of leaderships that are not lost, and a quarter of a second for everything else. So
+     * a deposed leader can exit at once. A key or lock that is not released in that time expires.
      *
-     * <p>When the last watch is closed too, the client aborts its requests in flight, and ends its threads and connections. Before
-     * Java 21 the JDK cannot do that: requests then end by their timeout, and one thread with its idle connections ends at a later
-     * garbage collection.
+     * <p>When the last watch is closed too, the client aborts its requests in flight, and ends its threads and
+     * connections. Before Java 21 the JDK cannot do that: requests then end by their timeout, and one thread with its
+     * idle connections ends at a later garbage collection.
      */
     @Override
     public void close() {

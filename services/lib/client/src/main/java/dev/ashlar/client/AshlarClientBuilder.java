@@ -35,7 +35,10 @@ public final class AshlarClientBuilder {
 
     AshlarClientBuilder() {}
 
-    /** Sets the base URLs of up to 32 stores or proxies, separated by commas. The default is {@code http://127.0.0.1:8080}. */
+    /**
+     * Sets the base URLs of up to 32 stores or proxies, separated by commas. The default is
+     * {@code http://127.0.0.1:8080}.
+     */
     public AshlarClientBuilder endpoints(String list) {
         endpoints = list;
         return this;
@@ -74,23 +77,28 @@ public final class AshlarClientBuilder {
         return this;
     }
 
-    /** Reads the bearer token from a file, in place of {@link #token}. The client rereads the file, so the token can be rotated. */
+    /**
+     * Reads the bearer token from a file, in place of {@link #token}. The client rereads the file, so the token can be
+     * rotated.
+     */
     public AshlarClientBuilder tokenFile(Path file) {
         tokenFile = Optional.of(file);
         return this;
     }
 
     /**
-     * Sets the keyspace of all calls. By default the client uses the keys of {@code /v1/kv}. A keyspace has {@link Leases} in place of
-     * times to live, and no {@linkplain AshlarClient#history history}. The exception is {@code default} in a cluster with one shard,
-     * which has the keys and the locks of {@code /v1/kv}.
+     * Sets the keyspace of all calls. By default the client uses the keys of {@code /v1/kv}. A keyspace has
+     * {@link Leases} in place of times to live, and no {@linkplain AshlarClient#history history}. The exception is
+     * {@code default} in a cluster with one shard, which has the keys and the locks of {@code /v1/kv}.
      */
     public AshlarClientBuilder keyspace(String name) {
         keyspace = Optional.of(name);
         return this;
     }
 
-    /** Sets whether requests go directly to the leaders of their shards, when those can be reached. The default is true. */
+    /**
+     * Sets whether requests go directly to the leaders of their shards, when those can be reached. The default is true.
+     */
     public AshlarClientBuilder toLeaders(boolean directly) {
         toLeaders = directly;
         return this;
@@ -117,8 +125,8 @@ public final class AshlarClientBuilder {
     }
 
     /**
-     * Sets whether concurrent puts and deletions may share requests. The default is true. With hundreds of writing threads, batching
-     * halves the CPU time of the stores.
+     * Sets whether concurrent puts and deletions may share requests. The default is true. With hundreds of writing
+     * threads, batching halves the CPU time of the stores.
      */
     public AshlarClientBuilder gather(boolean together) {
         gather = together;
@@ -126,8 +134,9 @@ public final class AshlarClientBuilder {
     }
 
     /**
-     * Sends all requests through the application's HTTP client, such as one that records metrics or traces. That client's own TLS,
-     * proxy and connect timeout apply, so it excludes {@link #authority} and {@link #trust}. {@link AshlarClient#close} leaves it open.
+     * Sends all requests through the application's HTTP client, such as one that records metrics or traces. That
+     * client's own TLS, proxy and connect timeout apply, so it excludes {@link #authority} and {@link #trust}.
+     * {@link AshlarClient#close} leaves it open.
      *
      * @since 0.6.0
      */

@@ -23,33 +23,36 @@ import dev.ashlar.common.error.ErrorCode;
  * election.leadership().ifPresent(term -> ashlar.put("{report}last", report(), WriteOptions.NONE.holding(term)));
  * }</pre>
  *
- * <p>The leader holds the {@linkplain AshlarClient#lock(String, Duration, Duration) lock} with the election's name. A pause of
- * the process can outlast that lock at any moment, so the leader should {@linkplain WriteOptions#holding(HeldLock) fence} its
- * writes. For work that no fence protects, a {@linkplain AshlarClient#election(String, String, Duration, Duration, Listener) renew
- * deadline} gives the leader time to stop. This class is thread-safe.
+ * <p>The leader holds the {@linkplain AshlarClient#lock(String, Duration, Duration) lock} with the election's name. A
+ * pause of the process can outlast that lock at any moment, so the leader should
+ * {@linkplain WriteOptions#holding(HeldLock) fence} its writes. For work that no fence protects, a {@linkplain
+ * AshlarClient#election(String, String, Duration, Duration, Listener) renew deadline} gives the leader time to stop.
+ * This class is thread-safe.
  *
  * @see AshlarClient#election(String, String, Duration, Listener)
  * @since 0.6.0
  */
 public final class Election implements AutoCloseable {
     /**
-     * Receives the changes of a candidate's leadership. The two methods are called in turn on the election's thread. They should
-     * return promptly: start the leader's work on another thread.
+     * Receives the changes of a candidate's leadership. The two methods are called in turn on the election's thread.
+     * They should return promptly: start the leader's work on another thread.
      */
     public interface Listener {
         /**
-         * Called when the candidate has become the leader. If this method throws, the candidate resigns and campaigns again.
-         * The thread is interrupted if the leadership is lost, or the election closed, before this method returns.
+         * Called when the candidate has become the leader. If this method throws, the candidate resigns and campaigns
+         * again. The thread is interrupted if the leadership is lost, or the election closed, before this method
+         * returns.
          *
          * @param term the lock of this leadership, which the election renews; release it to resign
          */
         void elected(HeldLock term);
 
         /**
-         * Called once after each {@link #elected}, when the leadership is lost or may be, or when the election is closed. In the
-         * last case the lock is released when this method returns, or after 15 s. So end the process here only if the lock
-         * has a loss cause: during a shutdown, {@code System.exit} blocks. After a loss, {@link HeldLock#left} is the time in
-         * which no successor can be elected, and {@code close} does not wait for this method.
+         * Called once after each {@link #elected}, when the leadership is lost or may be, or when the election is
+         * closed. In the last case the lock is released when this method returns, or after 15 s. So end the process
+         * here only if the lock has a loss cause: during a shutdown, {@code System.exit} blocks. After a loss,
+         * {@link HeldLock#left} is the time in which no successor can be elected, and {@code close} does not wait for
+         * this method.
          *
          * @param term the lock of the leadership, with the {@linkplain HeldLock#lossCause cause} if it was lost
          */
@@ -232,8 +235,8 @@ public final class Election implements AutoCloseable {
     }
 
     /**
-     * Returns how many renewals have failed, or were in flight at a loss, in all terms of this candidate. A renewal counts once with
-     * all its retries. This method sends no request.
+     * Returns how many renewals have failed, or were in flight at a loss, in all terms of this candidate. A renewal
+     * counts once with all its retries. This method sends no request.
      *
      * @since 0.7.0
      */
@@ -242,10 +245,12 @@ public final class Election implements AutoCloseable {
     }
 
     /**
-     * Leaves the election. A leader calls {@link Listener#deposed} and then releases its lock, so that another candidate takes
-     * over at once. This method waits up to 15 s for the listener and 5 s for the release, also on an interrupted thread.
+     * Leaves the election. A leader calls {@link Listener#deposed} and then releases its lock, so that another
+     * candidate takes over at once. This method waits up to 15 s for the listener and 5 s for the release, also on an
+     * interrupted thread.
      *
-     * <p>After a lost leadership it neither waits for the listener nor releases the lock, so that a deposed leader can exit at once.
+     * <p>After a lost leadership it neither waits for the listener nor releases the lock, so that a deposed leader can
+     * exit at once.
      */
     @Override
     public void close() {

@@ -3,8 +3,8 @@ package dev.ashlar.client;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A key with its value. The value is not copied: do not modify it. {@code equals} compares the array by identity, so compare keys
- * and revisions instead.
+ * A key with its value. The value is not copied: do not modify it. {@code equals} compares the array by identity, so
+ * compare keys and revisions instead.
  *
  * @param value the value; empty in a list {@linkplain Scan#withoutValues without values}
  * @param revision the revision of the key's last write, for {@link WriteOptions#ifRevision}

@@ -2,7 +2,10 @@ package dev.ashlar.client;
 
 import dev.ashlar.client.http.Paths;
 
-/** The name of a lock and the fencing token of one hold. Another process can {@linkplain WriteOptions#holding(Fence) write} with it. */
+/**
+ * The name of a lock and the fencing token of one hold. Another process can
+ * {@linkplain WriteOptions#holding(Fence) write} with it.
+ */
 public record Fence(String lock, long token) {
     private static final String ENCODED = "UTF-8''";
 

@@ -6,8 +6,9 @@ import java.util.Optional;
 import dev.ashlar.client.error.AshlarException;
 
 /**
- * A lease that this process has granted or renewed. Its {@linkplain WriteOptions#lease(String) keys} are deleted when it expires
- * or is revoked. {@link Election} and {@link Registration} cover the usual uses of a lease. This class is thread-safe.
+ * A lease that this process has granted or renewed. Its {@linkplain WriteOptions#lease(String) keys} are deleted when
+ * it expires or is revoked. {@link Election} and {@link Registration} cover the usual uses of a lease. This class is
+ * thread-safe.
  */
 public final class HeldLease implements AutoCloseable {
     private final Leases leases;

@@ -7,8 +7,8 @@ import java.util.Optional;
 import dev.ashlar.client.error.AshlarException;
 
 /**
- * A lock that this process has acquired. It is held until it is released or its time to live (TTL) ends; {@link #keep} and
- * {@link #renew} restart the TTL.
+ * A lock that this process has acquired. It is held until it is released or its time to live (TTL) ends; {@link #keep}
+ * and {@link #renew} restart the TTL.
  *
  * <p>A pause of the process can outlast the TTL at any moment. So pass the lock to the writes that it protects, by
  * {@link WriteOptions#holding(HeldLock)}: the cluster refuses them once the lock is lost. This class is thread-safe.
@@ -48,8 +48,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Returns the key that stands for the lock in a keyspace. Other clients can fence a transaction by comparing the revision of
-     * this key with the fencing token.
+     * Returns the key that stands for the lock in a keyspace. Other clients can fence a transaction by comparing the
+     * revision of this key with the fencing token.
      *
      * @return the key, or empty for a lock of {@code /v1/locks}
      * @since 0.6.0
@@ -59,8 +59,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Returns the value of the lock's {@linkplain #key key}, which has a random part. A fence should compare it too, since a
-     * cluster that was replaced can repeat a revision.
+     * Returns the value of the lock's {@linkplain #key key}, which has a random part. A fence should compare it too,
+     * since a cluster that was replaced can repeat a revision.
      *
      * @return the value, or empty for a lock of {@code /v1/locks}
      * @since 0.6.0
@@ -78,7 +78,9 @@ public final class HeldLock implements AutoCloseable {
         return hold.ttl();
     }
 
-    /** Returns the time before which the lock does not expire, by this process's clock; zero or less if it may be lost. */
+    /**
+     * Returns the time before which the lock does not expire, by this process's clock; zero or less if it may be lost.
+     */
     public Duration left() {
         return hold.left();
     }
@@ -86,8 +88,8 @@ public final class HeldLock implements AutoCloseable {
     /**
      * Restarts the TTL.
      *
-     * @return false if the lock was lost or released, even if nobody holds it now; for a named owner, also if its TTL has ended
-     *     by this process's clock
+     * @return false if the lock was lost or released, even if nobody holds it now; for a named owner, also if its TTL
+     *     has ended by this process's clock
      * @throws AshlarException if the renewal has failed, or its outcome is unknown
      */
     public boolean renew() {
@@ -106,8 +108,9 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Returns why the lock was lost. The code is {@code lost} if the cluster no longer has this hold, and {@code expired} if no
-     * renewal succeeded in time. In that case {@link Throwable#getCause} is the error of the last renewal, if it had one.
+     * Returns why the lock was lost. The code is {@code lost} if the cluster no longer has this hold, and
+     * {@code expired} if no renewal succeeded in time. In that case {@link Throwable#getCause} is the error of the last
+     * renewal, if it had one.
      *
      * @return the cause, or empty unless {@link #keep} or {@link #renew} has reported a loss
      * @since 0.6.0
@@ -117,8 +120,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Releases the lock, and never a later hold of the same owner. On an interrupted thread this method tries for up to 5 s, and
-     * leaves the thread interrupted.
+     * Releases the lock, and never a later hold of the same owner. On an interrupted thread this method tries for up to
+     * 5 s, and leaves the thread interrupted.
      *
      * @return false if the lock was no longer held, or may not have been
      * @throws AshlarException if the release has failed, or its outcome is unknown; the lock then expires

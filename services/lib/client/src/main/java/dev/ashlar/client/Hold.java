@@ -77,7 +77,10 @@ abstract class Hold {
         return Duration.ofMillis(Math.max(ATTEMPT_MS_MIN, ttl.toMillis() / 10));
     }
 
-    /** Reports the loss this long after the last successful renewal, which is before the TTL ends. Call it before {@link #keep}. */
+    /**
+     * Reports the loss this long after the last successful renewal, which is before the TTL ends. Call it before
+     * {@link #keep}.
+     */
     final void renewDeadline(Duration shorter) {
         deadline = shorter;
     }
@@ -152,7 +155,10 @@ abstract class Hold {
         }
     }
 
-    /** Renews after each third of the deadline. A request may outlast the deadline, so a second thread watches the clock. */
+    /**
+     * Renews after each third of the deadline. A request may outlast the deadline, so a second thread watches the
+     * clock.
+     */
     final void keep(Runnable lost) {
         renewer = start("renewal", this::renewUntilOver);
         start("expiry", () -> reportLoss(lost));

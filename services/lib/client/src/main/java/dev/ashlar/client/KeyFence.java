@@ -130,7 +130,10 @@ final class KeyFence {
         }
     }
 
-    /** Later transactions derive their idempotency keys from the first, so a repeated call gets the same responses in turn. */
+    /**
+     * Later transactions derive their idempotency keys from the first, so a repeated call gets the same responses in
+     * turn.
+     */
     private TxnResult send(Txn txn) {
         String key = sent == 0
                 ? idempotencyKey

@@ -21,10 +21,10 @@ import dev.ashlar.common.error.ErrorCode;
  * The locks of a keyspace. Clients of different versions share these rules, so they must not change.
  *
  * <ol>
- *   <li>A lock is the key {@code NAME.lock}, created with a lease of its own. The suffix leaves the name free for a key, as in
- *       {@code /v1/kv}, and keeps the lock below the prefix for which a token has rights.
- *   <li>The key's revision is the fencing token. Its value is {@code {"owner":…,"id":…}}, with a random ID, because a cluster
- *       that was replaced gives out the same revisions again.
+ *   <li>A lock is the key {@code NAME.lock}, created with a lease of its own. The suffix leaves the name free for a
+ *       key, as in {@code /v1/kv}, and keeps the lock below the prefix for which a token has rights.
+ *   <li>The key's revision is the fencing token. Its value is {@code {"owner":…,"id":…}}, with a random ID, because a
+ *       cluster that was replaced gives out the same revisions again.
  *   <li>A waiter reads the key by long polls, and tries to create it when it is gone.
  * </ol>
  */

@@ -20,8 +20,8 @@ import dev.ashlar.client.http.Utf8;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
- * The leases of a client's keyspace. Each method throws as those of {@link AshlarClient} do, and {@code invalid_argument} for the
- * keys of {@code /v1/kv}, which have no leases. This class is thread-safe.
+ * The leases of a client's keyspace. Each method throws as those of {@link AshlarClient} do, and
+ * {@code invalid_argument} for the keys of {@code /v1/kv}, which have no leases. This class is thread-safe.
  */
 public final class Leases {
     /** The header that names the lease of a key. */
@@ -46,8 +46,8 @@ public final class Leases {
     }
 
     /**
-     * Whether the client's keys have leases. If not, they have TTLs, {@code /v1/locks} and {@code Ashlar-Fencing}. For the keyspace
-     * {@code default} that depends on the number of shards, so the first call asks a store.
+     * Whether the client's keys have leases. If not, they have TTLs, {@code /v1/locks} and {@code Ashlar-Fencing}. For
+     * the keyspace {@code default} that depends on the number of shards, so the first call asks a store.
      */
     boolean areServed() {
         Boolean known = served;
@@ -167,7 +167,10 @@ public final class Leases {
         }
     }
 
-    /** Puts a key with a new lease. After a failure the lease is revoked, so a put with an unknown outcome leaves no key. */
+    /**
+     * Puts a key with a new lease. After a failure the lease is revoked, so a put with an unknown outcome leaves no
+     * key.
+     */
     LeasedKey hold(String key, byte[] value, Duration ttl, WriteOptions condition) {
         Started lease = granted(ttl);
         try {
@@ -206,7 +209,8 @@ public final class Leases {
     }
 
     /**
-     * Ends a lease and deletes its keys. On an interrupted thread this method tries for up to 5 s, and leaves the thread interrupted.
+     * Ends a lease and deletes its keys. On an interrupted thread this method tries for up to 5 s, and leaves the
+     * thread interrupted.
      *
      * @return false if the lease had certainly ended before this call
      */

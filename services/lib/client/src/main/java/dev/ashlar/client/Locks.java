@@ -9,7 +9,9 @@ import dev.ashlar.client.http.Utf8;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ErrorCode;
 
-/** The locks of a client: {@link KeyLocks} in a keyspace that has leases, and otherwise {@link StoreLocks}. Thread-safe. */
+/**
+ * The locks of a client: {@link KeyLocks} in a keyspace that has leases, and otherwise {@link StoreLocks}. Thread-safe.
+ */
 final class Locks {
     /** Upper bound to which a longer wait is reduced, since its nanoseconds would overflow. */
     static final Duration FOREVER = Duration.ofDays(100 * 365);

@@ -14,13 +14,13 @@ import java.util.function.Function;
  * Merges a list with the changes of a watch that was opened before it, so that no view has half a transaction.
  *
  * <ol>
- *   <li>The pages of the list are read at different times. A second list, the <i>index</i>, has no values and usually fits one
- *       page, which is a snapshot of each shard. The first view is the state of the index. Where the list differs from it, the
- *       watch delivers the missing change.
- *   <li>The watch begins before the index, and its earlier changes would undo parts of later transactions. So the changes of a
- *       shard are held back until the watch reaches a revision that is known to be later than the index.
- *   <li>A change is known to be later if the index has its key at a lower revision. For a key that the index lacks, a read
- *       gives such a revision. If that read finds no key, a deletion follows, and the two changes cancel out.
+ *   <li>The pages of the list are read at different times. A second list, the <i>index</i>, has no values and usually
+ *       fits one page, which is a snapshot of each shard. The first view is the state of the index. Where the list
+ *       differs from it, the watch delivers the missing change.
+ *   <li>The watch begins before the index, and its earlier changes would undo parts of later transactions. So the
+ *       changes of a shard are held back until the watch reaches a revision that is known to be later than the index.
+ *   <li>A change is known to be later if the index has its key at a lower revision. For a key that the index lacks, a
+ *       read gives such a revision. If that read finds no key, a deletion follows, and the two changes cancel out.
  * </ol>
  *
  * <p>Not thread-safe.
@@ -42,7 +42,9 @@ final class Mirror {
     private final SortedMap<String, Entry> entries = new TreeMap<>();
     private final Map<String, Long> index = new HashMap<>();
 
-    /** Keys in which the list differs from the index, with the revision in the index; empty if the index lacks the key. */
+    /**
+     * Keys in which the list differs from the index, with the revision in the index; empty if the index lacks the key.
+     */
     private final Map<String, Optional<Long>> awaited = new HashMap<>();
 
     private final Map<Integer, Shard> shards = new HashMap<>();

@@ -13,8 +13,8 @@ import dev.ashlar.client.http.Log;
 import dev.ashlar.common.Limits;
 
 /**
- * A copy in memory of the keys below a prefix, which follows their changes until it is closed. After any error, such as an outage,
- * a compaction or a refused token, the cache keeps its last view and lists the keys again.
+ * A copy in memory of the keys below a prefix, which follows their changes until it is closed. After any error, such as
+ * an outage, a compaction or a refused token, the cache keeps its last view and lists the keys again.
  *
  * <pre>{@code
  * PrefixCache config = ashlar.cache("config/");
@@ -22,10 +22,10 @@ import dev.ashlar.common.Limits;
  * Entry url = config.view().get("config/db.url");
  * }</pre>
  *
- * <p>A view has each transaction either whole or not at all, but one view may follow several transactions. One exception exists
- * for a prefix whose keys do not fit a page of a list (10,000): right after a list, a view may lack a key that a transaction
- * created and another deleted during that list. Each view is a copy of the map, so a cache suits thousands of keys, not
- * millions. This class is thread-safe.
+ * <p>A view has each transaction either whole or not at all, but one view may follow several transactions. One
+ * exception exists for a prefix whose keys do not fit a page of a list (10,000): right after a list, a view may lack a
+ * key that a transaction created and another deleted during that list. Each view is a copy of the map, so a cache suits
+ * thousands of keys, not millions. This class is thread-safe.
  *
  * @see AshlarClient#cache(String, Consumer)
  * @since 0.6.0
@@ -38,8 +38,8 @@ public final class PrefixCache implements AutoCloseable {
         /** The cache is connected to a store, and receives changes. A store that freezes is noticed after 15 s. */
         CURRENT,
         /**
-         * The view may be out of date: the cache is reconnecting or listing again, or changes wait for a listener that has run for
-         * more than a second.
+         * The view may be out of date: the cache is reconnecting or listing again, or changes wait for a listener that
+         * has run for more than a second.
          */
         STALE,
         /** The cache is closed, and keeps its last view. */
@@ -175,8 +175,8 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /**
-     * Returns the latest view. This method sends no request. In a keyspace, an entry that has changed since the last list has no
-     * content type.
+     * Returns the latest view. This method sends no request. In a keyspace, an entry that has changed since the last
+     * list has no content type.
      *
      * @return an immutable map from whole keys to their entries
      * @throws IllegalStateException if the cache has never been {@linkplain #awaitLoaded loaded}
@@ -192,8 +192,8 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /**
-     * Waits until the cache has its first view, and the listener has returned from it. So the listener must not wait for the caller,
-     * as it would for a lock that the caller holds or a class that the caller initializes.
+     * Waits until the cache has its first view, and the listener has returned from it. So the listener must not wait
+     * for the caller, as it would for a lock that the caller holds or a class that the caller initializes.
      *
      * @return false if the time has elapsed or the cache was closed before that; see {@link #failure}
      * @throws InterruptedException if the thread is interrupted while it waits
@@ -208,9 +208,9 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /**
-     * Returns whether the cache has a view, and the store's list has skipped no key for it. A list skips values above 1 MiB, which
-     * only etcd's API can write. The cache then follows the other keys, and {@link #failure} has the code {@code incomplete}. It
-     * checks again after each {@linkplain AshlarClientBuilder#timeout timeout} of the client.
+     * Returns whether the cache has a view, and the store's list has skipped no key for it. A list skips values above 1
+     * MiB, which only etcd's API can write. The cache then follows the other keys, and {@link #failure} has the code
+     * {@code incomplete}. It checks again after each {@linkplain AshlarClientBuilder#timeout timeout} of the client.
      *
      * @since 0.7.0
      */

@@ -17,7 +17,9 @@ sealed interface RegisteredKey {
     /** Writes the key, and restarts its TTL. */
     void write(byte[] value);
 
-    /** Restarts the TTL of a key that was written. Returns false if the key is missing, or another write has changed it. */
+    /**
+     * Restarts the TTL of a key that was written. Returns false if the key is missing, or another write has changed it.
+     */
     boolean renew();
 
     /** Deletes the key by {@link Sender#cleanUp}, unless another process has taken it over. */
@@ -28,8 +30,9 @@ sealed interface RegisteredKey {
     }
 
     /**
-     * A key of {@code /v1/kv} with a TTL. A renewal is a put on the condition of the last revision, so a delayed one undoes neither
-     * an update nor the deletion. A put that is applied twice does no harm, so it has no idempotency key.
+     * A key of {@code /v1/kv} with a TTL. A renewal is a put on the condition of the last revision, so a delayed one
+     * undoes neither an update nor the deletion. A put that is applied twice does no harm, so it has no idempotency
+     * key.
      */
     final class Expiring implements RegisteredKey {
         private static final int PRECONDITION_FAILED = 412;

@@ -16,16 +16,17 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
- * A key that exists for as long as this process does, such as the address of a service. The key is deleted only when the registration
- * is closed, and expires one TTL after the process has died. If it expires or is deleted earlier, the registration writes it again.
+ * A key that exists for as long as this process does, such as the address of a service. The key is deleted only when
+ * the registration is closed, and expires one TTL after the process has died. If it expires or is deleted earlier, the
+ * registration writes it again.
  *
  * <pre>{@code
  * Registration registration = ashlar.register("members/" + podName, address, Duration.ofSeconds(10));
  * PrefixCache members = ashlar.cache("members/");
  * }</pre>
  *
- * <p>Each process needs a key of its own. In a keyspace the key has a lease. In {@code /v1/kv} it has a TTL, and is written again
- * after each third of it, so a full quota ends the registration there. This class is thread-safe.
+ * <p>Each process needs a key of its own. In a keyspace the key has a lease. In {@code /v1/kv} it has a TTL, and is
+ * written again after each third of it, so a full quota ends the registration there. This class is thread-safe.
  *
  * @see AshlarClient#register
  * @since 0.6.0
@@ -71,7 +72,9 @@ public final class Registration implements AutoCloseable {
         return new Renewals();
     }
 
-    /** Goes on renewing after the TTL has ended by this process's clock, since the stores pause TTLs during an outage. */
+    /**
+     * Goes on renewing after the TTL has ended by this process's clock, since the stores pause TTLs during an outage.
+     */
     private final class Renewals implements Supervisor.Task {
         private RegisteredKey stored;
 
@@ -159,9 +162,9 @@ public final class Registration implements AutoCloseable {
     }
 
     /**
-     * Replaces the value, and returns at once. The key is overwritten in the background, after an outage if necessary. Of several
-     * updates in quick succession, only the last is certain to be written. If the cluster refuses the value, the key keeps its
-     * previous one, and {@link #failure} tells why.
+     * Replaces the value, and returns at once. The key is overwritten in the background, after an outage if necessary.
+     * Of several updates in quick succession, only the last is certain to be written. If the cluster refuses the value,
+     * the key keeps its previous one, and {@link #failure} tells why.
      *
      * @throws AshlarException if the value exceeds 1 MiB
      * @throws IllegalStateException if the registration is closed
@@ -184,7 +187,10 @@ public final class Registration implements AutoCloseable {
         return sinceNanos != null && System.nanoTime() - sinceNanos < ttl.toNanos() && !supervisor.isClosed();
     }
 
-    /** Returns the error that has ended the registration, or keeps it or an update from being written; empty if there is none. */
+    /**
+     * Returns the error that has ended the registration, or keeps it or an update from being written; empty if there is
+     * none.
+     */
     public Optional<RuntimeException> failure() {
         if (isRegistered()) {
             return written == value ? Optional.empty() : supervisor.failure();
@@ -198,8 +204,8 @@ public final class Registration implements AutoCloseable {
     }
 
     /**
-     * Returns how many renewals have failed, come too late, or found the key changed. A renewal counts once with all its retries.
-     * This method sends no request.
+     * Returns how many renewals have failed, come too late, or found the key changed. A renewal counts once with all
+     * its retries. This method sends no request.
      *
      * @since 0.7.0
      */

@@ -69,8 +69,8 @@ final class Sender implements AutoCloseable {
     }
 
     /**
-     * Sends a call that frees a lock, a lease or a key. A shutdown interrupts the threads that hold these, so an interrupt
-     * only shortens the call to {@link #CLEANUP_LIMIT}. The thread stays interrupted.
+     * Sends a call that frees a lock, a lease or a key. A shutdown interrupts the threads that hold these, so an
+     * interrupt only shortens the call to {@link #CLEANUP_LIMIT}. The thread stays interrupted.
      */
     Answer cleanUp(Call call, String key) {
         boolean attempted = !Thread.currentThread().isInterrupted();

@@ -39,7 +39,10 @@ final class Supervisor {
     /** Default time for which {@link #close} waits for a listener's last callback. */
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(15);
 
-    /** Time for all releases after a lost term. The former leader may be exiting, and works until {@link #close} returns. */
+    /**
+     * Time for all releases after a lost term. The former leader may be exiting, and works until {@link #close}
+     * returns.
+     */
     private static final Duration CLOSE_LIMIT_AFTER_LOSS = Duration.ofMillis(250);
 
     /** Text of the 429 response that a store sends in place of 401 after several invalid tokens from one address. */
@@ -191,8 +194,8 @@ final class Supervisor {
     }
 
     /**
-     * Called by the task for a term: renews a hold until it is lost or released, or the recipe is closed. Then releases the hold,
-     * unless it is lost.
+     * Called by the task for a term: renews a hold until it is lost or released, or the recipe is closed. Then releases
+     * the hold, unless it is lost.
      *
      * @param began runs while the hold is renewed, and is interrupted when the hold is lost or the recipe closed
      * @param ending runs before the release, also if {@code began} has thrown
@@ -269,7 +272,10 @@ final class Supervisor {
         }
     }
 
-    /** Called by the task: runs an action that {@link #stop} does not interrupt. The task must ask {@link #isClosed} afterwards. */
+    /**
+     * Called by the task: runs an action that {@link #stop} does not interrupt. The task must ask {@link #isClosed}
+     * afterwards.
+     */
     void uninterrupted(Runnable action) {
         shield(true);
         try {

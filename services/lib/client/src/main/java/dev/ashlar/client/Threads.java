@@ -3,7 +3,10 @@ package dev.ashlar.client;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** The client's background threads. They are platform threads, which busy virtual threads of the application cannot delay. */
+/**
+ * The client's background threads. They are platform threads, which busy virtual threads of the application cannot
+ * delay.
+ */
 final class Threads {
     private Threads() {}
 
@@ -14,7 +17,10 @@ final class Threads {
         return thread;
     }
 
-    /** Waits for a thread to end, also if the caller is interrupted, as it is in a shutdown. The caller stays interrupted. */
+    /**
+     * Waits for a thread to end, also if the caller is interrupted, as it is in a shutdown. The caller stays
+     * interrupted.
+     */
     static void join(Thread thread, Duration limit) {
         long endNanos = System.nanoTime() + limit.toNanos();
         boolean interrupted = false;

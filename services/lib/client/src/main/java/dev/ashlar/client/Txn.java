@@ -17,14 +17,16 @@ import dev.ashlar.client.http.Utf8;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
- * A builder for a transaction. If every comparison holds, the steps run; if not, the steps after {@link #otherwise} run. The steps
- * are applied all or not at all. A transaction has at most 128 comparisons, and 128 steps in each branch.
+ * A builder for a transaction. If every comparison holds, the steps run; if not, the steps after {@link #otherwise}
+ * run. The steps are applied all or not at all. A transaction has at most 128 comparisons, and 128 steps in each
+ * branch.
  *
  * <pre>{@code
  * new Txn().ifAbsent("{acc}a").put("{acc}a", "100").put("{acc}b", "100").otherwise().get("{acc}a")
  * }</pre>
  *
- * <p>In {@code /v1/kv} of a cluster with several shards, all keys need the same {@code {tag}}. This class is not thread-safe.
+ * <p>In {@code /v1/kv} of a cluster with several shards, all keys need the same {@code {tag}}. This class is not
+ * thread-safe.
  *
  * @see AshlarClient#txn(Txn)
  */

@@ -19,11 +19,12 @@ import dev.ashlar.client.http.Java21;
 import dev.ashlar.client.http.JsonValue;
 
 /**
- * The changes of keys, each delivered once and in the order of its shard. When a connection fails, the watch resumes at another
- * store after its last event.
+ * The changes of keys, each delivered once and in the order of its shard. When a connection fails, the watch resumes at
+ * another store after its last event.
  *
- * <p>A watch ends, and {@link #poll} throws, if no store resumes it within the client's timeout, if its token is refused, or with
- * the code {@code compacted} if the next change is no longer in the history. A {@link PrefixCache} recovers from all of these.
+ * <p>A watch ends, and {@link #poll} throws, if no store resumes it within the client's timeout, if its token is
+ * refused, or with the code {@code compacted} if the next change is no longer in the history. A {@link PrefixCache}
+ * recovers from all of these.
  *
  * <p>One thread may poll a watch, and any thread may close it.
  */
@@ -104,8 +105,8 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * Returns the cursor from which a new watch delivers exactly the changes that {@link #poll} has not returned. The cursor advances
-     * with the store's heartbeats, so it stays valid on a quiet prefix.
+     * Returns the cursor from which a new watch delivers exactly the changes that {@link #poll} has not returned. The
+     * cursor advances with the store's heartbeats, so it stays valid on a quiet prefix.
      */
     public String cursor() {
         lock.lock();
@@ -121,7 +122,9 @@ public final class Watch implements AutoCloseable {
         return isComplete;
     }
 
-    /** Returns whether the store that opened this watch last supports {@link #isComplete}. A store of 0.4.0 does not. */
+    /**
+     * Returns whether the store that opened this watch last supports {@link #isComplete}. A store of 0.4.0 does not.
+     */
     public boolean marksComplete() {
         return marksComplete;
     }

@@ -11,8 +11,8 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
- * The conditions and attributes of a write. Instances are immutable: begin with {@link #NONE}, and each method returns a changed
- * copy. A method, or the write, throws {@code invalid_argument} for an option that does not fit.
+ * The conditions and attributes of a write. Instances are immutable: begin with {@link #NONE}, and each method returns
+ * a changed copy. A method, or the write, throws {@code invalid_argument} for an option that does not fit.
  */
 public final class WriteOptions {
     /** No condition, no time to live, and the default content type. */
@@ -57,7 +57,10 @@ public final class WriteOptions {
         return with(IF_NONE_MATCH, "*");
     }
 
-    /** Gives the key of a put a time to live, from 1 s to 365 days. A keyspace has {@linkplain #lease(String) leases} instead. */
+    /**
+     * Gives the key of a put a time to live, from 1 s to 365 days. A keyspace has {@linkplain #lease(String) leases}
+     * instead.
+     */
     public WriteOptions ttl(Duration ttl) {
         if (ttl.toMillis() < Limits.TTL_MS_MIN || ttl.toMillis() > Limits.TTL_MS_MAX) {
             throw wrong("a ttl is 1 s to 365 days, not " + ttl);
@@ -66,9 +69,10 @@ public final class WriteOptions {
     }
 
     /**
-     * Attaches the key to the lease with this {@linkplain HeldLease#id ID}. For puts without a ttl, a content type and an
-     * idempotency key. Such a put is not retried after an unknown outcome. The client reads the key instead, and reports success
-     * if the key has this lease and this value; {@link Written#created} is then true only with {@link #ifAbsent}.
+     * Attaches the key to the lease with this {@linkplain HeldLease#id ID}. For puts without a ttl, a content type and
+     * an idempotency key. Such a put is not retried after an unknown outcome. The client reads the key instead, and
+     * reports success if the key has this lease and this value; {@link Written#created} is then true only with
+     * {@link #ifAbsent}.
      */
     public WriteOptions lease(String id) {
         return new WriteOptions(headers, ttl, Optional.of(Leases.canonical(id)), held);
@@ -80,20 +84,22 @@ public final class WriteOptions {
     }
 
     /**
-     * Fences a put, deletion or transaction: the cluster refuses it with the code {@code fenced} unless the lock is still held when the
-     * write is applied.
+     * Fences a put, deletion or transaction: the cluster refuses it with the code {@code fenced} unless the lock is
+     * still held when the write is applied.
      *
-     * <p>In {@code /v1/kv} of a cluster with several shards, the lock and the keys need the same {@code {tag}}. In a keyspace the write
-     * becomes a transaction, of which the fence takes two comparisons, one step and a few hundred bytes of the 1 MiB for values.
-     * There a fenced put cannot have a lease, and an idempotency key cannot be used again under another lock.
+     * <p>In {@code /v1/kv} of a cluster with several shards, the lock and the keys need the same {@code {tag}}. In a
+     * keyspace the write becomes a transaction, of which the fence takes two comparisons, one step and a few hundred
+     * bytes of the 1 MiB for values. There a fenced put cannot have a lease, and an idempotency key cannot be used
+     * again under another lock.
      */
     public WriteOptions holding(HeldLock lock) {
         return holding(new Held(lock.fence(), lock.keyValue()));
     }
 
     /**
-     * Fences a write as {@link #holding(HeldLock)} does, with a fence that the lock's holder has passed to this process. Only the token
-     * is compared, so a fence must not outlive its cluster: a new cluster gives out the same tokens again.
+     * Fences a write as {@link #holding(HeldLock)} does, with a fence that the lock's holder has passed to this
+     * process. Only the token is compared, so a fence must not outlive its cluster: a new cluster gives out the same
+     * tokens again.
      */
     public WriteOptions holding(Fence fence) {
         return holding(new Held(fence, Optional.empty()));
@@ -105,8 +111,8 @@ public final class WriteOptions {
     }
 
     /**
-     * Sets the idempotency key. Calls with the same key are applied once within an hour. By default each call has a random key, which
-     * covers its own retries.
+     * Sets the idempotency key. Calls with the same key are applied once within an hour. By default each call has a
+     * random key, which covers its own retries.
      *
      * @param key 1 to 128 visible ASCII characters
      */

@@ -12,7 +12,8 @@ import dev.ashlar.etcd.proto.Event;
  * @param nextChange number of the next unread change in the revision after {@code to}; 0 unless the events are a part
  *     of that revision
  * @param compacted lowest revision that can be read; 0 when nothing was compacted
- * @param intact lowest revision from which no change was deleted; below {@code compacted} until the {@link Cleaner} begins
+ * @param intact lowest revision from which no change was deleted; below {@code compacted} until the {@link Cleaner}
+ *     begins
  */
 public record Changes(List<Event> events, long to, int nextChange, long compacted, long intact) {
     /** Heap for the objects of a parsed event, beside its keys and values. */

@@ -22,8 +22,8 @@ import dev.ashlar.etcd.proto.SavedLease;
  * clients as during any restore by {@link KeyspaceRestorer}, and keeps its own revision until the cutover.
  *
  * <ol>
- *   <li>The copy has the keys as they were at a <em>base revision</em>, and every later change with its history. A key arrives
- *       before its first change; otherwise keys and changes may alternate.
+ *   <li>The copy has the keys as they were at a <em>base revision</em>, and every later change with its history. A key
+ *       arrives before its first change; otherwise keys and changes may alternate.
  *   <li>A change must continue the copy: no revision is missing, and its key gets the version and the create revision
  *       that it has in etcd. So a comparison of both sides stays valid while further changes arrive.
  *   <li>A step names the position that it continues, and does nothing if the copy is at another position. So a
@@ -229,8 +229,8 @@ final class EtcdCopy {
     }
 
     /**
-     * Deletes the next keys, or else the next older versions, or else opens the empty keyspace. A keyspace that had changes
-     * opens one revision later, so that a watch from its last change is canceled as compacted.
+     * Deletes the next keys, or else the next older versions, or else opens the empty keyspace. A keyspace that had
+     * changes opens one revision later, so that a watch from its last change is canceled as compacted.
      */
     private void discard(CopyStep step) throws IOException {
         if (!keyspace.isBeingCopied()

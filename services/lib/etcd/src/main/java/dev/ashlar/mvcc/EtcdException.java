@@ -16,7 +16,9 @@ public final class EtcdException extends RuntimeException {
         this.error = error;
     }
 
-    /** Quotes a client's text for a message: at most {@value #QUOTED_CHARS_MAX} characters, without control characters. */
+    /**
+     * Quotes a client's text for a message: at most {@value #QUOTED_CHARS_MAX} characters, without control characters.
+     */
     public static String quoted(String text) {
         String start = text.length() > QUOTED_CHARS_MAX ? text.substring(0, QUOTED_CHARS_MAX) + "..." : text;
         return "'" + start.replaceAll("\\p{Cc}", "?") + "'";

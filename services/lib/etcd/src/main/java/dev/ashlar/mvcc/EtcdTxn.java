@@ -29,8 +29,8 @@ import dev.ashlar.etcd.proto.TxnResponse;
  * Execution of one transaction.
  *
  * <ol>
- *   <li>All compares, those of nested transactions included, are evaluated before the first change. They choose a branch
- *       in each transaction.
+ *   <li>All compares, those of nested transactions included, are evaluated before the first change. They choose a
+ *       branch in each transaction.
  *   <li>The steps run in order, and each sees the changes of the previous ones. When one cannot be applied, the whole
  *       transaction is refused.
  * </ol>

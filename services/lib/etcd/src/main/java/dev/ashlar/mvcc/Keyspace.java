@@ -31,8 +31,8 @@ import dev.ashlar.etcd.proto.SavedRow;
 import dev.ashlar.etcd.proto.TxnRequest;
 
 /**
- * Reads of one keyspace: its keys with their versions, and its leases, with the semantics of etcd. Reads at a revision work
- * until that revision is compacted. The rows of data formats 3 and 4 are read alike.
+ * Reads of one keyspace: its keys with their versions, and its leases, with the semantics of etcd. Reads at a revision
+ * work until that revision is compacted. The rows of data formats 3 and 4 are read alike.
  *
  * <p>One thread at a time: the engine thread for a {@link WritableKeyspace}, any thread for a keyspace on a view.
  */
@@ -113,7 +113,9 @@ public class Keyspace {
         return counters.getCleaning() || isRevoking();
     }
 
-    /** Whether the keys of a lease are being deleted by several log entries. The keyspace refuses requests meanwhile. */
+    /**
+     * Whether the keys of a lease are being deleted by several log entries. The keyspace refuses requests meanwhile.
+     */
     public boolean isRevoking() {
         return counters.hasRevocation();
     }
@@ -182,7 +184,9 @@ public class Keyspace {
         return new SavedRows(versions, leases, counters).next(last, readAuth());
     }
 
-    /** Whether all data is that of {@code /v1/kv}: no client of etcd's API has changed a key, or has a lease or a user. */
+    /**
+     * Whether all data is that of {@code /v1/kv}: no client of etcd's API has changed a key, or has a lease or a user.
+     */
     public boolean isHttpOnly() throws IOException {
         return isJoined()
                 && !counters.getUsed()
@@ -203,7 +207,9 @@ public class Keyspace {
         return this;
     }
 
-    /** Makes reads of a view grow a reservation as they go. They throw a {@link NoRoomException} when it cannot grow. */
+    /**
+     * Makes reads of a view grow a reservation as they go. They throw a {@link NoRoomException} when it cannot grow.
+     */
     public Keyspace within(Reservation memory) {
         budget.reserveFrom(memory);
         return this;
@@ -320,8 +326,8 @@ public class Keyspace {
     }
 
     /**
-     * Checksum of the keys as they were at a revision. A compaction to that revision changes nothing in the response, so
-     * clients can compare responses from before and after it.
+     * Checksum of the keys as they were at a revision. A compaction to that revision changes nothing in the response,
+     * so clients can compare responses from before and after it.
      */
     public Applied hash(HashKVRequest request) throws IOException {
         check(RangeRequest.newBuilder().setRevision(request.getRevision()).build());

@@ -88,8 +88,8 @@ final class KeyspaceRestorer {
     }
 
     /**
-     * After a restore has ended, rows of its backup are repetitions and change nothing. A part without rows begins the restore
-     * again if the keyspace has been emptied since.
+     * After a restore has ended, rows of its backup are repetitions and change nothing. A part without rows begins the
+     * restore again if the keyspace has been emptied since.
      */
     private void beginUnlessContinued(Restoration part, AuthRow auth) throws IOException {
         boolean isSameBackup = !part.getBackup().isEmpty() && part.getBackup().equals(keyspace.counters.getBackup());

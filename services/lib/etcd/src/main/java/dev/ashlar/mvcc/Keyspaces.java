@@ -33,7 +33,9 @@ public final class Keyspaces {
     /** Number of the keyspace {@value #DEFAULT_NAME}. */
     public static final int DEFAULT = 0;
 
-    /** Number of the keyspace that holds the keys of {@code /v1/kv} in a cluster with several shards. It has no name. */
+    /**
+     * Number of the keyspace that holds the keys of {@code /v1/kv} in a cluster with several shards. It has no name.
+     */
     public static final int UNLISTED = -2;
 
     private static final int KEYSPACES_MAX = 5_000;

@@ -18,19 +18,21 @@ import dev.ashlar.etcd.proto.KeyVersionOrBuilder;
 import dev.ashlar.etcd.proto.RangeResponse;
 
 /**
- * Encoder of the field {@code kvs} of a range response, which copies values from the database straight into the response.
+ * Encoder of the field {@code kvs} of a range response, which copies values from the database straight into the
+ * response.
  *
  * <ol>
- *   <li>A key whose version has a copy of its value is encoded at once. A list of such keys is complete after its last key.
- *   <li>Any other value is in the row of its change, which begins with etcd's encoded {@code KeyValue}. The key's version has
- *       the size of that row, so the key gets a slot in advance. The row is copied there, its tag is replaced, and the next
- *       key overwrites its other fields.
+ *   <li>A key whose version has a copy of its value is encoded at once. A list of such keys is complete after its last
+ *       key.
+ *   <li>Any other value is in the row of its change, which begins with etcd's encoded {@code KeyValue}. The key's
+ *       version has the size of that row, so the key gets a slot in advance. The row is copied there, its tag is
+ *       replaced, and the next key overwrites its other fields.
  * </ol>
  */
 public final class ListEncoder {
     /**
-     * Limit for the arrays of a list, unless one key needs more. A native executable maps new pages for each array above
-     * 128 KiB, and unmaps them at the next collection, which would take a fifth of the list's CPU time.
+     * Limit for the arrays of a list, unless one key needs more. A native executable maps new pages for each array
+     * above 128 KiB, and unmaps them at the next collection, which would take a fifth of the list's CPU time.
      */
     public static final int PIECE_BYTES_MAX = 60 << 10;
 
@@ -146,7 +148,10 @@ public final class ListEncoder {
         }
     }
 
-    /** Fills the slots of rows: from the cache, by scans, and by lookups. Returns whether each row has its expected length. */
+    /**
+     * Fills the slots of rows: from the cache, by scans, and by lookups. Returns whether each row has its expected
+     * length.
+     */
     private boolean copyRows() throws IOException {
         List<Slot> uncached = slots.stream()
                 .filter(slot -> slot.run == null && !cache.copy(slot.version, slot.piece, slot.offset))

@@ -18,8 +18,8 @@ import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.proto.Revocation;
 
 /**
- * A keyspace as data format 4 changes it. One keyspace of each shard is its <em>key table</em>: it also holds the keys of
- * {@code /v1/kv}, which writes them through {@link #revisionOfKv}.
+ * A keyspace as data format 4 changes it. One keyspace of each shard is its <em>key table</em>: it also holds the keys
+ * of {@code /v1/kv}, which writes them through {@link #revisionOfKv}.
  *
  * <ol>
  *   <li>The keys of a lease are deleted in one revision. When they are too many for one log entry, each

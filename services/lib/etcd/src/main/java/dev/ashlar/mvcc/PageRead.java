@@ -10,9 +10,9 @@ import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
 
 /**
- * Read of one page of a list: the first keys of a range in their order, encoded while they are scanned, and the number of all
- * keys in the range. The response equals that of a {@link RangeRead}. Not for commands, whose results depend on the number of
- * rows that they visit.
+ * Read of one page of a list: the first keys of a range in their order, encoded while they are scanned, and the number
+ * of all keys in the range. The response equals that of a {@link RangeRead}. Not for commands, whose results depend on
+ * the number of rows that they visit.
  */
 final class PageRead {
     /**

@@ -11,11 +11,11 @@ import java.util.Optional;
 import com.google.protobuf.ByteString;
 
 /**
- * Cache of the numbers of keys that paged lists have left to read. Each page reports the number of all keys up to the end of its
- * range, so without this cache a list of n pages would scan its range n/2 times.
+ * Cache of the numbers of keys that paged lists have left to read. Each page reports the number of all keys up to the
+ * end of its range, so without this cache a list of n pages would scan its range n/2 times.
  *
- * <p>The keys of a range never change at a given revision. An instance must be dropped when revisions can recur, as after a
- * restore. Thread-safe.
+ * <p>The keys of a range never change at a given revision. An instance must be dropped when revisions can recur, as
+ * after a restore. Thread-safe.
  */
 public final class RangeCounts {
     /**

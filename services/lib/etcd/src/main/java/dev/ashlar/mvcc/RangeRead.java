@@ -55,7 +55,10 @@ final class RangeRead {
         return request.getCountOnly() ? answer : read.add(keys, answer);
     }
 
-    /** As {@link #run}, with the keys and values encoded. Returns empty if the {@linkplain ListEncoder#finish encoder} does. */
+    /**
+     * As {@link #run}, with the keys and values encoded. Returns empty if the {@linkplain ListEncoder#finish encoder}
+     * does.
+     */
     static Optional<Applied> encoded(
             Versions versions, ReadBudget budget, ListEncoder encoder, RangeRequest request, long revision)
             throws IOException {

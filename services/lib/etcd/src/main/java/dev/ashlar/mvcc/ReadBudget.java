@@ -84,7 +84,10 @@ public final class ReadBudget {
         memory = reservation;
     }
 
-    /** Reserves room for values that are about to be read, so that a read without room fails before it has done the work. */
+    /**
+     * Reserves room for values that are about to be read, so that a read without room fails before it has done the
+     * work.
+     */
     void expect(long valueBytes, int values) {
         if (memory != null && valueBytes <= bytesMax) {
             reserve(neededBytes + READ_COPIES * valueBytes + (long) OBJECT_BYTES * values);

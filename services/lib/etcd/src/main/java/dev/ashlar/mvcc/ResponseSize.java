@@ -14,9 +14,9 @@ import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
 
 /**
- * Estimate of the keys and values in the response to a command, before it enters the log: afterwards the command cannot wait for
- * memory. Single keys and short ranges are looked up, since the writes of Kubernetes and of locks may return them. Everything
- * else counts as the worst case.
+ * Estimate of the keys and values in the response to a command, before it enters the log: afterwards the command cannot
+ * wait for memory. Single keys and short ranges are looked up, since the writes of Kubernetes and of locks may return
+ * them. Everything else counts as the worst case.
  */
 public final class ResponseSize {
     private static final long KEY_VALUE_BYTES_MAX = 3 << 19;

@@ -44,8 +44,9 @@ public final class Retention {
     }
 
     /**
-     * Returns the revision to compact to, each only once; 0 for none. While the last compaction is being cleaned up, the next
-     * one waits: it would start at the first key again, and under steady writes the last keys would never be reached.
+     * Returns the revision to compact to, each only once; 0 for none. While the last compaction is being cleaned up,
+     * the next one waits: it would start at the first key again, and under steady writes the last keys would never be
+     * reached.
      */
     long due(KeyspaceCounters counters, long nowMs) {
         boolean isMarked =

@@ -21,11 +21,13 @@ import dev.ashlar.etcd.proto.PutResponse;
  * Changes of one revision, by either API. All changes of a command share the revision, and are numbered within it; a
  * command that changes nothing takes no revision.
  *
- * <p>While a backup is being restored, the changes of {@code /v1/kv} all have the first revision, which no command takes, and
- * leave no history. Applying thread only.
+ * <p>While a backup is being restored, the changes of {@code /v1/kv} all have the first revision, which no command
+ * takes, and leave no history. Applying thread only.
  */
 public final class Revision implements EtcdTxn.Writes {
-    /** Size up to which the row of a key has a copy of its value, so that a list of small values is one scan (ADR 014). */
+    /**
+     * Size up to which the row of a key has a copy of its value, so that a list of small values is one scan (ADR 014).
+     */
     static final int COPIED_VALUE_BYTES_MAX = 1_024;
 
     /** Bytes of a change that count as one more change in the cleaning debt; see {@link MvccKeyspace}. */
@@ -169,7 +171,8 @@ public final class Revision implements EtcdTxn.Writes {
     /**
      * Writes a key, and detaches it from its lease.
      *
-     * @param attributes content type and expiry; also {@code create_sequence} if the key is still in an older data format
+     * @param attributes content type and expiry; also {@code create_sequence} if the key is still in an older data
+     *     format
      */
     public void put(ByteString key, ByteString value, KeyVersion.Builder attributes) throws IOException {
         Optional<KeyVersion> before = versions.newest(key);

@@ -13,8 +13,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.ashlar.etcd.proto.KeyVersion;
 
 /**
- * Layout of a keyspace's rows. A row's key begins with {@value #KEYSPACES}, the number of the keyspace (4 bytes) and one
- * of these kinds:
+ * Layout of a keyspace's rows. A row's key begins with {@value #KEYSPACES}, the number of the keyspace (4 bytes) and
+ * one of these kinds:
  *
  * <table>
  * <tr><td>{@code c}</td><td>{@code KeyspaceCounters}</td></tr>

@@ -29,15 +29,17 @@ public interface Table {
         return get(key).map(row -> new Head(row, row.length));
     }
 
-    /** Copies up to {@code length} bytes of a row into an array. Returns the length of the whole row; -1 without one. */
+    /**
+     * Copies up to {@code length} bytes of a row into an array. Returns the length of the whole row; -1 without one.
+     */
     default int copy(byte[] key, byte[] into, int offset, int length) throws IOException {
         Optional<byte[]> row = get(key);
         return row.isEmpty() ? -1 : Value.of(row.get()).copyTo(into, offset, length);
     }
 
     /**
-     * Visits the rows from {@code low} (inclusive) to {@code high} (exclusive) in their order, until the visitor returns
-     * false.
+     * Visits the rows from {@code low} (inclusive) to {@code high} (exclusive) in their order, until the visitor
+     * returns false.
      */
     void scan(byte[] low, byte[] high, Visitor visitor) throws IOException;
 

@@ -237,8 +237,8 @@ public final class Versions {
      * Visits the keys that existed in a range at a revision. Memory and time depend on the visited keys, not on the
      * size of the range.
      *
-     * @param wantedKeys how many keys the visitor will take at most, which limits the read-ahead. A command must pass {@link
-     *     Long#MAX_VALUE}: the number of rows that it visits is part of the data format
+     * @param wantedKeys how many keys the visitor will take at most, which limits the read-ahead. A command must pass
+     *     {@link Long#MAX_VALUE}: the number of rows that it visits is part of the data format
      */
     void at(long revision, KeyRange range, long wantedKeys, Visitor visitor) throws IOException {
         Optional<KeyRange> rest = Optional.of(range).filter(keys -> !keys.isEmpty());

@@ -27,7 +27,8 @@ import dev.ashlar.etcd.proto.SavedRow;
  * A keyspace that commands change, with the rules that all data formats have in common.
  *
  * <ol>
- *   <li>A command takes the next revision if it changes a key, otherwise none. A refused command changes nothing at all.
+ *   <li>A command takes the next revision if it changes a key, otherwise none. A refused command changes nothing at
+ *       all.
  *   <li>The result depends on the rows, the command and the given time alone, so it is the same on every replica
  *       (promise S3 in docs/architecture.md).
  * </ol>

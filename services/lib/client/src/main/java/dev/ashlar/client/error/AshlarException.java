@@ -15,8 +15,9 @@ public class AshlarException extends RuntimeException {
     /**
      * Creates an exception.
      *
-     * @param code a code of the API, {@code http_N} for a response that has none, or a code of this client: {@code unreachable},
-     *     {@code not_understood}, {@code interrupted}, {@code lost}, {@code expired} or {@code incomplete}
+     * @param code a code of the API, {@code http_N} for a response that has none, or a code of this client:
+     *     {@code unreachable}, {@code not_understood}, {@code interrupted}, {@code lost}, {@code expired} or
+     *     {@code incomplete}
      * @param status the HTTP status, or 0 if there was no response
      */
     public AshlarException(String code, int status, String detail) {

@@ -2,7 +2,9 @@ package dev.ashlar.client.error;
 
 import java.util.OptionalLong;
 
-/** Thrown when the condition of a write does not hold ({@code revision_mismatch}, {@code exists}). Nothing was changed. */
+/**
+ * Thrown when the condition of a write does not hold ({@code revision_mismatch}, {@code exists}). Nothing was changed.
+ */
 public final class PreconditionFailedException extends AshlarException {
     private static final long serialVersionUID = 1;
 

@@ -3,8 +3,8 @@ package dev.ashlar.client.error;
 import java.util.Optional;
 
 /**
- * Thrown when no response has told whether a write was applied. The write may also still be applied later. Read the key, or repeat
- * the write within an hour with the same {@linkplain #idempotencyKey idempotency key}.
+ * Thrown when no response has told whether a write was applied. The write may also still be applied later. Read the
+ * key, or repeat the write within an hour with the same {@linkplain #idempotencyKey idempotency key}.
  */
 public final class UnknownOutcomeException extends AshlarException {
     private static final long serialVersionUID = 1;

@@ -19,8 +19,9 @@ import dev.ashlar.common.memory.Resource;
  *       admitted once already, and a refusal would waste work in two processes.
  *   <li>Each request also counts in an account of the budget, which both ports share. No request begins while unsent
  *       responses fill that account.
- *   <li>Beyond the limit, HTTP requests are refused ({@link #tryBegin}). etcd's clients do not retry a refusal, so their
- *       requests queue ({@link #enqueue}). Each port may always use half of the limit, so that neither starves the other.
+ *   <li>Beyond the limit, HTTP requests are refused ({@link #tryBegin}). etcd's clients do not retry a refusal, so
+ *       their requests queue ({@link #enqueue}). Each port may always use half of the limit, so that neither starves
+ *       the other.
  * </ol>
  *
  * <p>Callers pass in the current time. Thread-safe.
@@ -108,8 +109,8 @@ public final class ConcurrencyLimit {
     }
 
     /**
-     * Admits a request of etcd's port if it need not queue; then {@link #left} is to be called exactly once. The caller has
-     * counted the request in the account, which bounds the queue.
+     * Admits a request of etcd's port if it need not queue; then {@link #left} is to be called exactly once. The caller
+     * has counted the request in the account, which bounds the queue.
      */
     public synchronized boolean tryEnter() {
         if (inFlight >= limit && entered >= Math.max(UNQUEUED_MIN, limit / 2)) {

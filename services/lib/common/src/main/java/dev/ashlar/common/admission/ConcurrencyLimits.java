@@ -17,7 +17,9 @@ public final class ConcurrencyLimits {
     private final IntPredicate isDelayedByOthers;
     private final Map<Integer, ConcurrencyLimit> byKeyspace = new ConcurrentHashMap<>();
 
-    /** @param isDelayedByOthers tells by a keyspace's number whether its requests are slow because of another keyspace */
+    /**
+     * @param isDelayedByOthers tells by a keyspace's number whether its requests are slow because of another keyspace
+     */
     public ConcurrencyLimits(Budget budget, long targetNanos, IntPredicate isDelayedByOthers) {
         this.budget = budget;
         this.targetNanos = targetNanos;

@@ -14,8 +14,8 @@ import dev.ashlar.common.memory.Resource;
 
 /**
  * Admission of the clients of one keyspace to this store: their rate limit, their {@link ConcurrencyLimit}, and their
- * {@link Account} in the budget. Both ports use it. A method whose name begins with "try" returns a refusal; the others throw it.
- * Thread-safe.
+ * {@link Account} in the budget. Both ports use it. A method whose name begins with "try" returns a refusal; the others
+ * throw it. Thread-safe.
  */
 public final class Load {
     /**

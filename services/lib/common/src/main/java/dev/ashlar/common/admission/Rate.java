@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Rate limit for requests. After a pause, the requests of {@value #BURST_S} seconds may come in one burst. Thread-safe.
  *
- * <p>Each request uses up a part of a second. A request is refused while the time that was used up is too far ahead of the
- * clock.
+ * <p>Each request uses up a part of a second. A request is refused while the time that was used up is too far ahead of
+ * the clock.
  */
 final class Rate {
     static final int BURST_S = 5;

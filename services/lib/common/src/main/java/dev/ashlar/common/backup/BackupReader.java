@@ -16,7 +16,8 @@ import dev.ashlar.common.Limits;
  *   <li>The constructor reads the header. {@link #next} returns the items of one frame at a time, and an empty list at
  *       the end.
  *   <li>Only after the empty list is the backup known to be complete: every frame, every section, the manifest and the
- *       hash of the file match, and nothing follows but the end of a snapshot. A caller that must not act on an incomplete backup reads it twice.
+ *       hash of the file match, and nothing follows but the end of a snapshot. A caller that must not act on an
+ *       incomplete backup reads it twice.
  *   <li>Any defect causes a {@link BackupException}.
  * </ol>
  *

@@ -65,8 +65,8 @@ public final class BackupWriter {
     }
 
     /**
-     * Adds the next shard, with a section that another process wrote with {@link ShardSection}. Verifies only the frames:
-     * the hash of the section protects its items all the way to the reader of the backup.
+     * Adds the next shard, with a section that another process wrote with {@link ShardSection}. Verifies only the
+     * frames: the hash of the section protects its items all the way to the reader of the backup.
      */
     public ShardSummary shard(int shard, InputStream from) throws IOException {
         SectionCheck check = new SectionCheck(shard, SectionCheck.Depth.FRAMES);

@@ -4,8 +4,9 @@ import java.io.PrintStream;
 import java.util.HexFormat;
 
 /**
- * A stream for messages, on which {@link #println(String)} prints exactly one line without control characters. Messages quote
- * keys, owners and responses that other clients have written, which must not move the cursor or forge a line of a log.
+ * A stream for messages, on which {@link #println(String)} prints exactly one line without control characters. Messages
+ * quote keys, owners and responses that other clients have written, which must not move the cursor or forge a line of a
+ * log.
  */
 public final class MessageStream extends PrintStream {
     public MessageStream(PrintStream target) {

@@ -30,8 +30,8 @@ public final class Account {
     }
 
     /**
-     * Reserves an amount as soon as there is room. See {@link Resource} for who may wait. An amount above the size of the pool
-     * is granted when no other large reservation is left.
+     * Reserves an amount as soon as there is room. See {@link Resource} for who may wait. An amount above the size of
+     * the pool is granted when no other large reservation is left.
      *
      * @return completes on any thread, or fails with a {@link java.util.concurrent.TimeoutException} after
      *     {@code waitMs}. Cancelling the future removes the request from the queue; when {@code cancel} returns false,
@@ -45,8 +45,8 @@ public final class Account {
     }
 
     /**
-     * Reserves {@link Resource#SESSION_BYTES} for a request that waits for another resource. The limit of a large reservation
-     * applies, so that a burst leaves room for the account's watches and locks.
+     * Reserves {@link Resource#SESSION_BYTES} for a request that waits for another resource. The limit of a large
+     * reservation applies, so that a burst leaves room for the account's watches and locks.
      */
     public Optional<Reservation> tryReserveQueued(long bytes) {
         return hasRoom(Resource.SESSION_BYTES, Math.max(bytes, Budget.SMALL_BYTES + 1))

@@ -11,8 +11,8 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
- * The requests and bytes that all clients of a process may use at the same time, on all ports. Each keyspace reserves through
- * an {@link Account}, and {@link Pool} has the rules that keep the accounts fair. Thread-safe.
+ * The requests and bytes that all clients of a process may use at the same time, on all ports. Each keyspace reserves
+ * through an {@link Account}, and {@link Pool} has the rules that keep the accounts fair. Thread-safe.
  */
 public final class Budget {
     /**
@@ -21,7 +21,9 @@ public final class Budget {
      */
     public static final long SMALL_BYTES = 64 << 10;
 
-    /** Largest response that needs no reservation in advance: the number of requests in flight bounds such responses. */
+    /**
+     * Largest response that needs no reservation in advance: the number of requests in flight bounds such responses.
+     */
     public static final long UNRESERVED_BYTES = 4 << 10;
 
     /** Memory of a request that waits for admission, beside its body: its headers, its call and its timers. */

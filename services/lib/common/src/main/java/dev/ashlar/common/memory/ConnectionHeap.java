@@ -5,12 +5,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The heap that accepted connections hold beside the bodies of requests and responses: their handlers, TLS state, headers, open
- * streams and partial input. A connection may serve many keyspaces, so it belongs to no {@link Account}.
+ * The heap that accepted connections hold beside the bodies of requests and responses: their handlers, TLS state,
+ * headers, open streams and partial input. A connection may serve many keyspaces, so it belongs to no {@link Account}.
  *
  * <ol>
- *   <li>Connections have a share of their own, which full pools do not reduce. Beyond it they borrow up to two thirds of each
- *       pool of bytes, while that pool has the room.
+ *   <li>Connections have a share of their own, which full pools do not reduce. Beyond it they borrow up to two thirds
+ *       of each pool of bytes, while that pool has the room.
  *   <li>New connections are refused first, then the growth of large ones. So clients that are already connected keep
  *       working.
  *   <li>Peers and probes may exceed the limit a little, so clients cannot shut them out.

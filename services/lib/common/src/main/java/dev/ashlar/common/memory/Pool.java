@@ -13,11 +13,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A weighted semaphore for one {@link Resource}, shared fairly between accounts. Thread-safe; callbacks run outside its lock.
+ * A weighted semaphore for one {@link Resource}, shared fairly between accounts. Thread-safe; callbacks run outside its
+ * lock.
  *
  * <ol>
  *   <li>The more an account holds, the more it must leave free. This is the dynamic threshold of shared-memory switches
- *       (Choudhury and Hahne, 1998): one account can use most of an idle pool, and an account that holds little finds room.
+ *       (Choudhury and Hahne, 1998): one account can use most of an idle pool, and an account that holds little finds
+ *       room.
  *   <li>Large reservations leave an eighth of the pool to small ones, and small ones never queue behind them. The last
  *       sixteenth is for accounts that hold less than {@link #little}.
  *   <li>Of the accounts that wait, the one that holds least is served first, and within an account the oldest request.

@@ -28,8 +28,8 @@ public final class Reservation implements AutoCloseable {
     }
 
     /**
-     * Sets the amount, typically from an estimate to the real size. Growth is not checked, and may overdraw the pool, so it is
-     * only for memory that exists already and has another bound. Does nothing after {@link #close}.
+     * Sets the amount, typically from an estimate to the real size. Growth is not checked, and may overdraw the pool,
+     * so it is only for memory that exists already and has another bound. Does nothing after {@link #close}.
      */
     public void resize(long newAmount) {
         share.pool.resize(this, newAmount);
@@ -52,9 +52,9 @@ public final class Reservation implements AutoCloseable {
     }
 
     /**
-     * Declares that only the client keeps this memory in use, by not reading or not sending. When the pool is short of room and
-     * {@link #progressed} was not called for some seconds, {@code evict} runs once, on any thread. It must return at once, and
-     * lead to {@link #close}.
+     * Declares that only the client keeps this memory in use, by not reading or not sending. When the pool is short of
+     * room and {@link #progressed} was not called for some seconds, {@code evict} runs once, on any thread. It must
+     * return at once, and lead to {@link #close}.
      */
     public void evictWhenStalled(Runnable evict) {
         progressed();

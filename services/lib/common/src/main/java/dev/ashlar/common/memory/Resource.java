@@ -15,7 +15,9 @@ public enum Resource {
     WATCHES,
     /** Keep-alive requests of leases in flight. */
     KEEP_ALIVES,
-    /** Memory of clients that wait: watch registrations, lock waiters, long polls, queued requests. Never waited for. */
+    /**
+     * Memory of clients that wait: watch registrations, lock waiters, long polls, queued requests. Never waited for.
+     */
     SESSION_BYTES,
     /** Request bodies and their parsed form, until the request has been processed. */
     REQUEST_BYTES,
@@ -24,6 +26,8 @@ public enum Resource {
      * and may overtake waiters.
      */
     REQUESTS,
-    /** Responses and event batches with all their copies, from before they are read until the client has received them. */
+    /**
+     * Responses and event batches with all their copies, from before they are read until the client has received them.
+     */
     RESPONSE_BYTES
 }
