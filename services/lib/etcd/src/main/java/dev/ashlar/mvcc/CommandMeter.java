@@ -120,8 +120,8 @@ public final class CommandMeter {
     }
 
     /**
-     * The keys that a command may change, apart from those in range deletions. Of a lease's keys, returns only as many
-     * as {@link #cleaningBytes} needs.
+     * The keys that a light command (see the store's {@code CommandWeight}) may change, apart from those in range
+     * deletions. Of a lease's keys, returns only as many as {@link #cleaningBytes} needs.
      */
     public List<ByteString> changedKeys(KeyspaceCommand command) throws IOException {
         if (endsLease(command)) {
