@@ -87,7 +87,7 @@ final class Planner {
         return new Plan.Steps(steps, notes, conflicts);
     }
 
-    /** A backup has no item for a default without limits. */
+    /** The item with the limits of a keyspace. A backup has none if the keyspace {@code default} has no limits. */
     private static BackupItem limitsOf(Contents backup, String name) {
         return backup.keyspace(name)
                 .flatMap(Contents.Keyspace::limits)
