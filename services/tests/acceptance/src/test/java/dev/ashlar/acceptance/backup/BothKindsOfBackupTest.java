@@ -44,7 +44,8 @@ class BothKindsOfBackupTest {
         try (CheckpointCluster seeded = CheckpointCluster.waiting("both-kinds-seeded", ClusterSize.ONE_COORDINATOR)) {
             seeded.ashlar("restore", checkpoint()).ends(0);
 
-            assertThat(seeded.voters()).isEqualTo(3);
+            assertThat(seeded.voters()).isGreaterThanOrEqualTo(2);
+            seeded.cluster().await("the third voter", () -> seeded.voters() == 3);
             for (ServerProcess store : seeded.cluster().stores()) {
                 Unavailable.retry(store.name(), () -> assertThat(etags(new BothApis(store)))
                         .isEqualTo(savedEtags));
@@ -81,6 +82,7 @@ class BothKindsOfBackupTest {
         try (CheckpointCluster target = CheckpointCluster.waiting("http-only-target", size)) {
             AshlarCli.runJob(target.environment(), "restore", checkpoint()).ends(0);
 
+            target.cluster().awaitFullyReplicated();
             assertThat(target.view().orElseThrow().shards())
                     .flatMap(ShardInfo::replicas)
                     .filteredOn(ReplicaInfo::votes)
