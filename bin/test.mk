@@ -75,9 +75,13 @@ test-campaigns: build
 	$(CLEAR_REPORTS)
 	$(call tagged,campaign)
 
+# RestoreMatrixTest mostly waits for clusters to start, so CLUSTERS of its cases run at the same time.
+test-checkpoints: CLUSTERS = $(if $(NATIVE),6,2)
+test-checkpoints: PARALLEL = -Djunit.jupiter.execution.parallel
 test-checkpoints: $(PROGRAMS)
 	$(CLEAR_REPORTS)
-	$(call tagged,checkpoints,$(ON_NATIVE))
+	$(call tagged,checkpoints,$(ON_NATIVE) $(PARALLEL).enabled=true $(PARALLEL).config.strategy=fixed \
+	  $(PARALLEL).config.fixed.parallelism=$(CLUSTERS))
 
 test-operations: build
 	$(CLEAR_REPORTS)

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -85,6 +87,7 @@ class RestoreMatrixTest {
 
     @ParameterizedTest(name = "{0} by the {1}")
     @MethodSource("restores")
+    @Execution(ExecutionMode.CONCURRENT)
     void everyRequestFails(Kind kind, Client client) throws IOException {
         String name = "matrix-" + kind + "-" + client;
         try (CheckpointCluster target = CheckpointCluster.waiting(name, new ClusterSize(1, 1, 1));
