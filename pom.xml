@@ -36,7 +36,10 @@
       methods that Quarkus 3.33.2 substitutes in native images.
     -->
     <netty.version>4.1.135.Final</netty.version>
-    <jackson.version>2.21.8</jackson.version>
+    <jackson.version>2.21.9</jackson.version>
+    <micrometer.version>1.16.9</micrometer.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <microraft.version>0.9</microraft.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -44,7 +47,7 @@
     <protobuf.version>4.33.2</protobuf.version>
     <okhttp.version>5.3.2</okhttp.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <assertj.version>3.27.6</assertj.version>
+    <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.4.1</archunit.version>
     <jqwik.version>1.9.3</jqwik.version>
     <error-prone.version>2.45.0</error-prone.version>
@@ -72,6 +75,13 @@
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-bom</artifactId>
+        <version>${micrometer.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -150,6 +160,11 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>${snakeyaml.version}</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>
