@@ -31,10 +31,16 @@ public record StoredBackup(String name, String clusterId, long createdMs, boolea
             .reversed();
 
     private static final String PREFIX = "ashlar-";
+    private static final String BEFORE_RESTORE = "-before-restore" + SUFFIX;
 
     /** The name of a backup that begins now: {@code ashlar-2026-01-31T023000Z.backup}. */
     public static String newName() {
         return PREFIX + Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "") + SUFFIX;
+    }
+
+    /** The name of the last backup of a cluster that a restore is about to replace. */
+    public static String newNameBeforeRestore() {
+        return newName().replace(SUFFIX, BEFORE_RESTORE);
     }
 
     /** Reads the cluster and the time from the first bytes of a backup. */
@@ -75,6 +81,11 @@ public record StoredBackup(String name, String clusterId, long createdMs, boolea
     /** False for a damaged or unreadable file, and for an object that is archived, as in Glacier. */
     public boolean hasHeader() {
         return !clusterId.isEmpty();
+    }
+
+    /** Whether the backup has the data that a restore has replaced. The restore Job takes it only by its name. */
+    public boolean isBeforeRestore() {
+        return name.endsWith(BEFORE_RESTORE);
     }
 
     public boolean isOf(String cluster) {

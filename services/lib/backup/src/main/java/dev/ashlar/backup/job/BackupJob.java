@@ -36,6 +36,9 @@ import dev.ashlar.common.error.ErrorCode;
  *   <li>Delete all backups but the newest ones, and copy them to the bucket ({@link BucketCopies}).
  * </ol>
  *
+ * <p>With {@code --before-restore}, the Job deletes and copies no backup, since the restore may need the oldest one. A
+ * cluster without keys is then no failure.
+ *
  * <p>Exit codes: 0 success, 3 no backup, 4 a backup that was not copied.
  */
 final class BackupJob {
@@ -50,15 +53,21 @@ final class BackupJob {
 
     private final Path directory;
     private final JobSettings settings;
+    private final boolean isBeforeRestore;
 
-    private BackupJob(Path directory, JobSettings settings) {
+    private BackupJob(Path directory, JobSettings settings, boolean isBeforeRestore) {
+        this.isBeforeRestore = isBeforeRestore;
         this.directory = directory;
         this.settings = settings;
     }
 
     static int run(Path directory, Map<String, String> environment) {
+        return run(directory, environment, false);
+    }
+
+    static int run(Path directory, Map<String, String> environment, boolean isBeforeRestore) {
         try {
-            return new BackupJob(directory, new JobSettings(environment)).backUp();
+            return new BackupJob(directory, new JobSettings(environment), isBeforeRestore).backUp();
         } catch (IOException | AshlarException e) {
             System.out.println("backup: no backup was made: " + (e.getMessage() == null ? e : e.getMessage())
                     + (e instanceof AshlarException refused ? advice(refused) : ""));
@@ -71,7 +80,7 @@ final class BackupJob {
 
     private int backUp() throws IOException, InterruptedException {
         deleteParts();
-        Path file = directory.resolve(StoredBackup.newName());
+        Path file = directory.resolve(isBeforeRestore ? StoredBackup.newNameBeforeRestore() : StoredBackup.newName());
         Path part = Download.part(file);
         Backup backup;
         try (ApiClient stores = settings.stores()) {
@@ -86,6 +95,10 @@ final class BackupJob {
         }
         rememberPredecessors(backup.header().clusterId());
         long bytes = Files.size(file);
+        if (isBeforeRestore) {
+            System.out.println("backup: " + file + ", " + bytes + " bytes, all older ones kept");
+            return 0;
+        }
         System.out.println("backup: " + file + ", " + bytes + " bytes, " + deleteOld() + " older ones deleted");
         return copy(backup.header().clusterId());
     }
@@ -121,6 +134,9 @@ final class BackupJob {
                 if (FreeSpace.of(directory) >= FULL_BYTES) {
                     throw e;
                 }
+            }
+            if (isBeforeRestore) {
+                throw new IOException(directory + " is full, and nothing is deleted before a restore: use a larger volume");
             }
             if (backups().size() < 2) {
                 throw new IOException(
@@ -181,7 +197,7 @@ final class BackupJob {
         int older = backups().size();
         System.out.println("backup: no backup was made: the cluster has no keys, or a restore is still running."
                 + " Older backups that were kept: " + older);
-        return older == 0 ? 0 : EXIT_NO;
+        return older == 0 || isBeforeRestore ? 0 : EXIT_NO;
     }
 
     private int copy(String clusterId) {

@@ -48,7 +48,12 @@ record ChosenBackup(Path file, Backup contents) {
                                     named,
                                     backup -> directory.resolve(backup.name()).toString()));
         }
-        for (String name : backups.stream().map(StoredBackup::name).distinct().toList()) {
+        List<String> names = backups.stream()
+                .filter(backup -> !backup.isBeforeRestore())
+                .map(StoredBackup::name)
+                .distinct()
+                .toList();
+        for (String name : names) {
             Optional<ChosenBackup> chosen = verified(fetched(directory.resolve(name), bucket), false);
             if (chosen.isPresent()) {
                 return chosen;

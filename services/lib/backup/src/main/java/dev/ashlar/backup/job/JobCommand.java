@@ -12,14 +12,19 @@ import dev.ashlar.common.dns.NameCache;
 import dev.ashlar.common.error.MessageStream;
 
 /**
- * Entry point of the Jobs and the archiver: {@code backup DIRECTORY}, {@code restore PATH [--verify]} and
- * {@code archive}. Wrong arguments end with exit code 2.
+ * Entry point of the Jobs and the archiver: {@code backup DIRECTORY [--before-restore]},
+ * {@code restore PATH [--verify | --list]} and {@code archive}. Wrong arguments end with exit code 2.
  */
 public final class JobCommand {
     private static final int EXIT_USAGE = 2;
     private static final String BACKUP = "backup";
     private static final String RESTORE = "restore";
     private static final String ARCHIVE = "archive";
+    private static final String BEFORE_RESTORE = "--before-restore";
+    private static final String VERIFY = "--verify";
+    private static final String LIST = "--list";
+    private static final Map<String, String> COMMAND_OF_OPTION =
+            Map.of(BEFORE_RESTORE, BACKUP, VERIFY, RESTORE, LIST, RESTORE);
 
     private JobCommand() {}
 
@@ -37,10 +42,10 @@ public final class JobCommand {
 
     /** Runs the command and returns the exit code of the process. */
     public static int run(String[] args, Map<String, String> environment, Conversion.Program converter) {
-        // An argument and no variable: an older image must fail, and must not report a restore as a verification.
-        boolean verifies = args[0].equals(RESTORE) && args.length == 3 && args[2].equals("--verify");
-        if (!verifies && args.length != (args[0].equals(ARCHIVE) ? 1 : 2)) {
-            System.err.println("usage: backup DIRECTORY, restore PATH [--verify], or archive");
+        // Options are no variables: an older image must fail, and must not report a restore as a verification.
+        String option = args.length == 3 ? args[2] : "";
+        if (!args[0].equals(COMMAND_OF_OPTION.get(option)) && args.length != (args[0].equals(ARCHIVE) ? 1 : 2)) {
+            System.err.println("usage: backup DIRECTORY [--before-restore], restore PATH [--verify | --list], or archive");
             return EXIT_USAGE;
         }
         NameCache.keepLastAddresses();
@@ -52,11 +57,13 @@ public final class JobCommand {
         System.setErr(new MessageStream(err));
         try {
             return switch (args[0]) {
-                case BACKUP -> BackupJob.run(Path.of(args[1]), environment);
+                case BACKUP -> BackupJob.run(Path.of(args[1]), environment, option.equals(BEFORE_RESTORE));
                 case RESTORE ->
-                    verifies
-                            ? RestoreJob.verify(Path.of(args[1]), environment)
-                            : RestoreJob.run(Path.of(args[1]), environment, converter);
+                    switch (option) {
+                        case VERIFY -> RestoreJob.verify(Path.of(args[1]), environment);
+                        case LIST -> RestoreJob.list(Path.of(args[1]), environment);
+                        default -> RestoreJob.run(Path.of(args[1]), environment, converter);
+                    };
                 default -> ArchiveJob.run(environment);
             };
         } finally {

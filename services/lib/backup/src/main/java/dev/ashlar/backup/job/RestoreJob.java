@@ -36,7 +36,7 @@ import dev.ashlar.common.cluster.SeedState;
  * </ul>
  *
  * <p>{@code restore PATH --verify} chooses and reads the same backup, and needs no cluster. It runs before the claims of
- * a stopped cluster are deleted.
+ * a stopped cluster are deleted. {@code restore DIRECTORY --list} prints the {@link BackupTable}.
  *
  * <p>Exit codes: 0 success, 3 refused, 1 try again.
  */
@@ -70,6 +70,10 @@ final class RestoreJob {
     static int verify(Path path, Map<String, String> environment) {
         return exitCode(
                 () -> ChosenBackup.of(path, new JobSettings(environment)).printVerified());
+    }
+
+    static int list(Path directory, Map<String, String> environment) {
+        return exitCode(() -> BackupTable.of(directory, new JobSettings(environment)).forEach(System.out::println));
     }
 
     private static int exitCode(Task task) {

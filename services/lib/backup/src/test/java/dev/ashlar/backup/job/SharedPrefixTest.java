@@ -199,6 +199,43 @@ class SharedPrefixTest {
                         + ", 3 days ago, by cluster a; nothing was restored");
     }
 
+    @Test
+    void theBackupBeforeARestoreRotatesNothingAndIsTakenOnlyByName() throws IOException {
+        given("a1 a2", "a1 a2");
+        settings.putAll(Map.of("ASHLAR_KEEP", "1", "ASHLAR_S3_KEEP", "1"));
+
+        backUp("a3", "--before-restore");
+
+        Path last = files().stream()
+                .filter(file -> file.toString().endsWith("-before-restore.backup"))
+                .findFirst()
+                .orElseThrow();
+        assertThat(volume.resolve(name("a1"))).exists();
+        assertThat(bucket()).containsExactlyInAnyOrder("a1", "a2");
+        assertThat(verify(volume)).isZero();
+        assertThat(log).contains("verified " + volume.resolve(name("a2")));
+        assertThat(verify(last)).isZero();
+
+        backUp("b4");
+        assertThat(last).doesNotExist();
+    }
+
+    @Test
+    void theListSaysWhereEachBackupIs() throws IOException {
+        given("a2000 b3000", "a1000 a2000");
+        Files.write(volume.resolve("cut\n.backup"), new byte[3]);
+
+        assertThat(run("restore", volume.toString(), "--list")).as(log).isZero();
+
+        assertThat(log.replaceAll(" +", " ").lines())
+                .hasSize(5)
+                .anyMatch(line -> line.contains(" - claim unreadable cut"))
+                .endsWith(
+                        "1970-01-01T00:00:03Z b claim full ashlar-b3000.backup",
+                        "1970-01-01T00:00:02Z a claim,bucket full ashlar-a2000.backup",
+                        "1970-01-01T00:00:01Z a bucket full ashlar-a1000.backup");
+    }
+
     private void given(String files, String objects) throws IOException {
         for (String each : files == null ? new String[0] : files.split(" ", -1)) {
             Files.write(volume.resolve(name(each)), backup(each));
@@ -209,7 +246,7 @@ class SharedPrefixTest {
     }
 
     /** Runs the backup Job, and renames its file and its copy, since the next run may begin in the same second. */
-    private void backUp(String made) throws IOException {
+    private void backUp(String made, String... options) throws IOException {
         byte[] backup = backup(made);
         HttpServer store = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         store.createContext("/v1/backup", exchange -> {
@@ -221,7 +258,9 @@ class SharedPrefixTest {
         try {
             settings.put(
                     "ASHLAR_STORE_URL", "http://127.0.0.1:" + store.getAddress().getPort());
-            assertThat(run("backup", volume.toString())).as(log).isZero();
+            String[] arguments = Stream.concat(Stream.of("backup", volume.toString()), Stream.of(options))
+                    .toArray(String[]::new);
+            assertThat(run(arguments)).as(log).isZero();
         } finally {
             store.stop(0);
         }
