@@ -52,8 +52,8 @@ class NativeBuildTest {
                 """);
         program("native-image", """
                 case $* in *--version) echo "${VERSION:-native-image 25.${UPDATE:-0}}"; exit ;; esac
-                echo "$*" > %1$s && chmod +x %1$s
-                exit ${CODE:-0}
+                echo "$*$REGISTRY_PASSWORD" > %1$s && chmod +x %1$s
+                exit ${NATIVE_IMAGE_CODE:-0}
                 """.formatted(EXECUTABLE));
     }
 
@@ -66,6 +66,14 @@ class NativeBuildTest {
 
         assertThat(ok("build")).doesNotContain(BUILT);
         assertThat(checkout.resolve(EXECUTABLE)).isExecutable().content().contains("-O2 -march=haswell");
+    }
+
+    /** Regression: the executables contained the environment of their build. */
+    @Test
+    void theBuilderSeesNoUnrelatedVariable() throws Exception {
+        ok("build", "REGISTRY_PASSWORD=hunter2");
+
+        assertThat(checkout.resolve(EXECUTABLE)).content().contains("-O2").doesNotContain("hunter2");
     }
 
     @Test
@@ -120,7 +128,7 @@ class NativeBuildTest {
 
     @Test
     void aFailedBuildIsNotCached() throws Exception {
-        assertThat(run("build", "CODE=7").code()).isEqualTo(7);
+        assertThat(run("build", "NATIVE_IMAGE_CODE=7").code()).isEqualTo(7);
 
         assertThat(checkout.resolve(EXECUTABLE)).doesNotExist();
         assertThat(ok("build")).contains(BUILT);
