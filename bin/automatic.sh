@@ -45,7 +45,7 @@ rollout_complete() {
     'progressing:waiting to start')
       [[ $rollout_text != *store-* ]] || trouble+=". $skip"
       ;;
-    rejected:*) given_up="Git still has this revision: push a fix, or run $make rollback or git revert" ;;
+    rejected:*) given_up="Git still has this revision: push a fix, or run $(printed rollback) or git revert" ;;
     held:*) given_up="It continues when the cause is gone (docs/operations/automatic.md). $skip" ;;
   esac
   return 1

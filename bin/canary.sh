@@ -12,14 +12,14 @@ auto_release() { # VERSION
   [[ $soak_s =~ ^[1-9][0-9]{0,4}$ ]] || die "SOAK is a number of seconds, such as 60, not '$soak_s'"
   [ "$wait_s" -gt 0 ] || die "AUTO=1 waits for each step: leave out WAIT=0"
   if [ -z "$rollout_file" ] || ! is_running; then
-    die "AUTO=1 needs a running environment with a partition: $make switch TO=partitioned comes first"
+    die "AUTO=1 needs a running environment with a partition: $(printed switch partitioned) comes first"
   fi
   [ "$replicas" -ge 2 ] || die "AUTO=1 compares pods, and $service has only one"
   command -v curl > /dev/null || die "AUTO=1 needs curl"
   reason=$(verdict_on /dev/null) || die "${reason:-awk cannot run bin/canary.awk}; nothing was changed"
   kube -n "$namespace" get statefulset "$service" > /dev/null ||
     die "AUTO=1 watches the pods, and kubectl does not find the StatefulSet $service in the namespace $namespace: set KUBECONFIG"
-  again="$make release VERSION=$1 AUTO=1 again, or $make rollback"
+  again="$(printed release "$1" AUTO=1)$repeated, or $(printed rollback)"
   push_retries=5
   begin
   if [ -n "$resumed" ] && [ "$(last_step)" = "rollback of $1" ]; then
@@ -30,7 +30,7 @@ auto_release() { # VERSION
   if [ "$partition" = 0 ]; then
     read_versions
     [[ $set_by == release || $set_by == rollback ]] ||
-      die "commit ${set_in:0:9} has given $service $1 to all pods without a canary, so it cannot be judged; nothing was changed. For a canary: $make rollback, then this command again"
+      die "commit ${set_in:0:9} has given $service $1 to all pods without a canary, so it cannot be judged; nothing was changed. For a canary: $(printed rollback), then this command again"
     if [ "$(last_step)" != 'promote 0 auto' ]; then
       say "no step is left to judge"
       await
@@ -39,7 +39,7 @@ auto_release() { # VERSION
   fi
   # A revert restores the whole file, and must not undo somebody's edit of it.
   git log -1 --format=%B -- "$version_file" | grep -qxF "Rollout: $service release $1" ||
-    die "$service $1 was not set by $make release, or $version_file has changed since, so it cannot be reverted automatically. Nothing was changed; continue with $make promote"
+    die "$service $1 was not set by the command release, or $version_file has changed since, so it cannot be reverted automatically. Nothing was changed; continue with $(printed promote)"
   while :; do
     say "judging $service $version at partition $partition"
     judge

@@ -241,11 +241,21 @@ withdraw_recovery() {
   rm -r "${recovery_request%/*}"
 }
 
-step_after_stop() { claim_deletion; }
+steps_after_recovery() {
+  cat << END
+rollout: the backup is verified. These steps replace the cluster with it, and discard all later writes:
+  $make switch TO=stopped
+  $(claim_deletion)
+  $make switch TO=recovery
+  $make switch TO=$(usual_environment)
+Stop the clients first: the restore refuses a cluster with keys. If a canary is running, $make rollback after the first step.
+To keep the cluster as it is, run only the last step.
+END
+}
 
 # Whole commands, and the reasons against a switch
 
-verify_backup() { die "verify-backup needs a production overlay: set OVERLAY=FOLDER; nothing was changed"; }
+overlay_command() { die "$1 needs a production overlay: set OVERLAY=FOLDER; nothing was changed"; }
 
 # Both services go over together, in one commit. The path that Argo CD follows stays, so a sync that is being retried goes over, too.
 switch() { # ENVIRONMENT

@@ -151,6 +151,7 @@ set_recovery() { # [ID TIME TIMELINE EXCLUDE DISK]
 request_recovery() { # TIME TIMELINE EXCLUDE DISK
   set_recovery "$(date -u +%Y%m%d-%H%M%S)-$RANDOM" "$@"
   drop beside-time
+  forget_restore # a pinned restore would ignore the new file
   use recover
   commit "Recover the state of $1" '' "recover $1" "${recovery_files[@]}"
 }
@@ -160,88 +161,65 @@ withdraw_recovery() {
   drop '(recover|beside-time)'
 }
 
-step_after_stop() { echo "$make verify-backup      # prints the command that deletes the claims"; }
+steps_after_recovery() {
+  cat << END
+rollout: the backup is verified. To replace the cluster with it, which discards all later writes:
+  $(printed restore)
+To keep the cluster as it is:
+  $(printed switch "$(usual_environment)")
+END
+}
+
+# The manifests
+
+# Prints the manifests, as they would be after a function has edited the overlay. The edit reaches only a copy, whose
+# neighbours are links, so that its relative paths still hold.
+# shellcheck disable=SC2030 # the copy's paths end with the subshell
+render_overlay() ( # [FUNCTION]
+  local from=$root to entry part
+  to=$(mktemp -d "$scratch/overlay.XXXXXX")
+  shopt -s dotglob
+  while read -r part; do
+    [ "${part:-.}" != . ] || continue
+    for entry in "$from"/*; do [ "$entry" = "$from/$part" ] || ln -s "$entry" "$to"; done
+    from+=/$part to+=/$part
+    mkdir "$to"
+  done < <(tr / '\n' <<< "$production")
+  cp -R "$from/." "$to" || exit
+  list=$to/kustomization.yaml parameters_file=$to/parameters.env
+  "${1:-:}"
+  kube_loud kustomize "$to"
+)
+
+# Filters the output of Kustomize, whose layout is fixed. KIND and NAME are extended regular expressions.
+select_objects() { # KIND NAME
+  awk -v kind="^kind: ($1)\$" -v name="^  name: ($2)\$" '
+    function flush() { if (has_kind && has_name) printf "---\n%s", text; text = ""; has_kind = has_name = 0 }
+    /^---$/ { flush(); next }
+    { text = text $0 "\n"; has_kind += ($0 ~ kind); has_name += ($0 ~ name) }
+    END { flush() }'
+}
 
 # Whole commands
 
-switch() { # ENVIRONMENT
-  local to=${1:-} at
-  [[ $to =~ ^(automatic|rolling|partitioned|stopped|recovery)$ ]] ||
-    die "no environment '$to': $make switch TO=... takes one of: automatic rolling partitioned stopped recovery"
-  begin "${recovery_files[@]}"
-  refuse_template
-  [[ $to != rolling || ! $base =~ [?\&]ref=v?0\.[0-5]\. ]] ||
-    die "the component rolling needs the manifests of 0.6.0, so nothing was changed. Raise every ?ref= in $list first"
-  at=$(parameter partition)
-  if uses partition; then
-    [[ ${at:-0} == 0 || $to == stopped || $to == "$environment" ]] ||
-      die "a release is in progress: store is at partition $at. $make promote or $make rollback comes first"
-  elif [[ $to =~ ^(rolling|partitioned)$ ]] && ! uses rolling; then
-    refuse_rejected_revision "$to"
-  fi
-  editing=("${recovery_files[@]}")
-  case $to in
-    stopped) drop restore; use stop ;;
-    recovery) drop stop; use restore ;;
-    automatic) drop '(stop|restore|partition|rolling)'; withdraw_recovery; set_parameter restoreFrom '' ;;
-    rolling) drop '(stop|restore|partition)'; withdraw_recovery; set_parameter restoreFrom ''; use rolling ;;
-    partitioned) drop '(stop|restore|rolling)'; withdraw_recovery; set_parameter restoreFrom ''; use partition ;;
-  esac
-  if git diff --quiet -- "${editing[@]}"; then
-    editing=()
-    say "the environment already is $to"
-  else
-    commit "Switch to $to" '' "switch $to" "${editing[@]}"
-  fi
-  again="$make switch TO=$to again, which only waits"
-  locate
-  version_file='' rollout_file=''
-  for service in store coordinator; do # the stores first, since their rollout may say why the Application is not Healthy
-    [ "$to" = stopped ] || load
-    await
-  done
-}
+# shellcheck source=bin/switch.sh
+. "$bin/switch.sh"
+# shellcheck source=bin/quota.sh
+. "$bin/quota.sh"
+# shellcheck source=bin/backups.sh
+. "$bin/backups.sh"
+# shellcheck source=bin/restore.sh
+. "$bin/restore.sh"
 
-# With the components stop and restore, the Job `restore` only verifies. An earlier Job goes first: its result may be
-# that of another backup.
-verify_backup() {
-  local jobs conditions line shown='' deadline=$((SECONDS + wait_s))
-  uses stop || die "the cluster runs: $make switch TO=stopped comes first; nothing was changed"
-  if [ "$wait_s" = 0 ] || ! can_see_jobs; then
-    die "the result of the Job must be read: set KUBECONFIG, and WAIT above 0; nothing was changed"
-  fi
-  switch stopped
-  service=store again="$make verify-backup again"
-  until jobs=$(kube -n "$namespace" get jobs -o name) && ! grep -q '/restore$' <<< "$jobs"; do
-    [ $SECONDS -lt $deadline ] || die "an earlier Job restore is still in $namespace, so delete no claim. To continue: $again"
-    sleep 1
-  done
-  editing=("$list")
-  use restore
-  commit 'Verify the backup' '' 'verify-backup' "$list"
-  deadline=$((SECONDS + wait_s))
-  while true; do
-    conditions=$(kube -n "$namespace" get job restore -o 'jsonpath={.status.conditions[?(@.status=="True")].type}') ||
-      conditions=missing
-    line=$(recovery_progress restore "$conditions")
-    [ "$line" = "$shown" ] || say "$line"
-    shown=$line
-    [[ " $conditions " != *' Failed '* ]] ||
-      die "the backup is not verified, so delete no claim. Fix the cause, or start the cluster again: $make switch TO=$(usual_environment)"
-    [[ " $conditions " != *' Complete '* || ! $line =~ ^restore:\ verified\ (/[[:print:]]+)\ with\ [0-9]+\ keys, ]] || break
-    [ $SECONDS -lt $deadline ] ||
-      die "not verified after $wait_s s, so delete no claim. The image and the overlay's ?ref= must be 0.6.0 or later. To continue, with a higher WAIT: $again"
-    sleep 1
-  done
-  editing=("${recovery_files[@]}")
-  set_parameter restoreFrom "${BASH_REMATCH[1]}"
-  drop restore
-  commit 'Pin the verified backup' "$line" 'verify-backup done' "${recovery_files[@]}"
-  cat << END
-rollout: these steps replace the cluster with that backup, and discard all later writes:
-  $(claim_deletion)
-  $make switch TO=recovery
-  $make switch TO=$(usual_environment)
-To keep the cluster as it is, run only the last step.
-END
+overlay_command() { # COMMAND [ARGUMENT...]
+  [[ $# == 1 || $1 != backup* ]] || die "$1 takes no arguments; nothing was changed"
+  service=store
+  load
+  case $1 in
+    backup) make_backup ;;
+    backups) list_backups ;;
+    restore) restore_cluster "${@:2}" ;;
+    verify-backup) verify_backup ;;
+    *) die "there is no command $1" ;;
+  esac
 }

@@ -194,7 +194,7 @@ class ProductionTest {
     void claimsAreNamedOnlyAfterANewJobHasVerifiedTheBackupThatIsThenPinned() throws Exception {
         String verified = "restore: verified /backup/ashlar-7.backup with 12 keys, made at 2027-01-31T02:30:00Z";
         String before = user.git("rev-parse", "HEAD^{tree}");
-        assertThat(user.refused(verifyBackup("", "Complete", verified))).contains("TO=stopped comes first");
+        assertThat(user.refused(verifyBackup("", "Complete", verified))).contains("rollout switch stopped comes first");
         user.run(SELECT + "bin/rollout switch stopped");
 
         List<String> refusals = List.of(

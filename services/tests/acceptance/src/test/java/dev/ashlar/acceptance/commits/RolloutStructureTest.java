@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -23,6 +24,7 @@ class RolloutStructureTest {
     private static final String PRODUCTION = "production.sh";
     private static final String ENVIRONMENTS = "environments.sh";
 
+    private static final String SOURCED = "^\\. \"\\$bin/(.+)\"";
     private static final String ASSIGNED = "(?<=^| )[a-z_]+(?=\\+?=)";
     private static final String READ = "(?<=\\$|\\$\\{)[a-z_]+";
 
@@ -37,7 +39,7 @@ class RolloutStructureTest {
 
     /** The script itself, and what it sources whatever the kind. */
     private static final List<String> SHARED = Stream.concat(
-                    Stream.of("rollout"), find("^\\. \"\\$bin/(.+)\"", ROLLOUT).stream())
+                    Stream.of("rollout"), find(SOURCED, ROLLOUT).stream())
             .toList();
 
     @Test
@@ -114,9 +116,14 @@ class RolloutStructureTest {
         return globals;
     }
 
-    /** A script without its comments. */
+    /** A script without its comments. The files that the production kind sources count as part of it. */
     private static String code(String script) {
-        return read(script).replaceAll("(?m)(^| )#( .*)?$", "");
+        String code = read(script).replaceAll("(?m)(^| )#( .*)?$", "");
+        return script.equals(PRODUCTION)
+                ? Pattern.compile(SOURCED, Pattern.MULTILINE)
+                        .matcher(code)
+                        .replaceAll(line -> Matcher.quoteReplacement(code(line.group(1))))
+                : code;
     }
 
     /** The first group of each match. */

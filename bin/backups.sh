@@ -1,0 +1,110 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # production.sh sources this file, and shares its variables and functions
+# `rollout backup` and `rollout backups`, and the verification of a backup beside a running cluster. Each is a Job that
+# this script creates. None changes the cluster's data, so none needs a commit.
+
+need_jobs() {
+  [ "$wait_s" -gt 0 ] || die "the result of a Job must be read, so WAIT must be above 0; nothing was changed"
+  can_see_jobs || die "cannot read the Jobs in $namespace: set KUBECONFIG; nothing was changed"
+}
+
+# Prints the unfinished Jobs that have the CronJob's container, whoever has created them.
+running_backups() {
+  kube -n "$namespace" get jobs -o "jsonpath={range .items[*]}{.metadata.name}|\
+{.spec.template.spec.containers[?(@.name==\"backup\")].args[0]}|{.status.conditions[?(@.status==\"True\")].type}{\"\\n\"}{end}" |
+    awk -F '|' '$2 == "backup" && $3 !~ /Complete|Failed|Suspended/ { print $1 }'
+}
+
+# A stop would kill a running backup, and a second backup would delete its partial file. Its own deadline ends the wait.
+await_running_backups() {
+  local jobs job shown=''
+  while true; do
+    jobs=$(running_backups) || die "cannot tell whether a backup is running in $namespace: $state. To continue: $again"
+    job=$(first_line "$jobs")
+    [ -n "$job" ] || break
+    [ "$wait_s" -gt 0 ] || die "the backup $job is running, and a stop would kill it; nothing was changed. Try again when it has ended"
+    [ "$job" = "$shown" ] || say "waiting for the backup $job. To cancel it: kubectl -n $namespace delete job $job"
+    shown=$job
+    sleep 2
+  done
+  [[ -z $shown || $(job_state "$shown") != Failed ]] ||
+    die "the backup $shown has failed ($(job_log "$shown" backup | tail -n 1)), and $state. To continue without it: $again"
+}
+
+# Whether one run of the CronJob succeeds. It has one attempt, since somebody waits for the result.
+run_backup() { # OPTION, or an empty string
+  local job patch='{"op": "add", "path": "/spec/backoffLimit", "value": 0}' names
+  await_running_backups
+  job=backup-$(date -u +%Y%m%d-%H%M%S)
+  names=$(kube -n "$namespace" get cronjob backup -o 'jsonpath={.spec.jobTemplate.spec.template.spec.containers[*].name}') ||
+    { job_line="$namespace has no CronJob backup, as when the cluster is stopped or a copy"; return 1; }
+  names=" $names "
+  [ -z "$1" ] || patch+=", {\"op\": \"add\", \"value\": \"$1\",
+    \"path\": \"/spec/template/spec/containers/$(($(wc -w <<< "${names%% backup *}")))/args/-\"}"
+  kube_loud -n "$namespace" create job "$job" --from=cronjob/backup --dry-run=client -o json |
+    kube_loud patch --local -f - --type json -p "[$patch]" -o json | kube_loud -n "$namespace" create -f - > /dev/null ||
+    { job_line="the Job $job was refused"; return 1; }
+  await_job "$job" backup || return 1
+  job_log "$job" backup > "$scratch/backup.log" || { job_line="the log of the Job $job cannot be read"; return 1; }
+  new_backup=$(sed -n 's|^backup: /.*/\([^/]*\.backup\), .*|\1|p' "$scratch/backup.log")
+}
+
+make_backup() {
+  need_jobs
+  state='a backup that has begun continues in the cluster'
+  run_backup '' || die "the backup has failed: $job_line. Fix the cause, then: $again"
+  [ -n "$new_backup" ] || die "the cluster has no keys, so no backup was made"
+  say "done: $new_backup is in the claim$(! grep -q '^backup: copied to ' "$scratch/backup.log" || echo ' and the bucket')"
+  warn_of_missing_backup
+}
+
+as_restoring() { drop '(stop|recover|beside-time)'; use restore; }
+
+# Writes $scratch/restoring, the manifests during a restore.
+render_restore() {
+  [ -s "$scratch/restoring" ] || render_overlay as_restoring > "$scratch/restoring" ||
+    die "$production does not render with the component restore, and $state"
+}
+
+# Whether the Job `restore` succeeds with an option that only reads. It runs under another name, with the claim, bucket
+# and patches of a real restore, and with the image that the stores have in the cluster, which Argo CD may override.
+read_with_job() { # verify|list PATH
+  local job=rollout-$1 reference code=0
+  render_restore
+  reference=$(kube -n "$namespace" get statefulset store -o 'jsonpath={.spec.template.spec.containers[?(@.name=="store")].image}') ||
+    die "cannot read the StatefulSet store in $namespace, and $state. Check KUBECONFIG, or run $(printed install)"
+  delete_job "$job"
+  select_objects Job restore < "$scratch/restoring" | kube_loud patch --local -f - -o json -p "
+    metadata: {name: $job}
+    spec:
+      backoffLimit: 1
+      ttlSecondsAfterFinished: 3600
+      template: {spec: {containers: [{name: restore, image: '$reference', args: [restore, '$2', --$1]}]}}" |
+    kube_loud -n "$namespace" create -f - > /dev/null || die "the Job $job was refused, as a restore's would be, and $state"
+  await_job "$job" restore || code=$?
+  job_log "$job" restore > "$scratch/$1.log" || code=1
+  [[ $job_line != usage:* ]] || job_line="the stores' image is too old for --$1"
+  [ $code != 0 ] || delete_job "$job" # its pod would keep the claim from being deleted
+  return $code
+}
+
+delete_job() { # JOB
+  kube_loud -n "$namespace" delete job "$1" --ignore-not-found --cascade=foreground "--timeout=${wait_s}s" > /dev/null ||
+    die "cannot delete the Job $1, and $state. To continue: $again"
+}
+
+# Sets `backups` to a line `TIME CLUSTER PLACES KIND NAME` for each backup, newest first.
+read_backups() {
+  need_jobs
+  say 'a Job lists the backups' >&2
+  if ! read_with_job list /backup > /dev/null || ! grep -q '^TIME ' "$scratch/list.log"; then
+    die "the backups cannot be listed: $job_line. Fix the cause, then: $again"
+  fi
+  backups=$(grep -E '^[0-9]{4}-[-0-9]+T[:0-9]+Z  ' "$scratch/list.log") || true
+}
+
+list_backups() {
+  read_backups
+  [ -n "$backups" ] || { say "there is no backup. To make one: $(printed backup)" >&2; return; }
+  grep '^TIME ' "$scratch/list.log"
+  echo "$backups"
+}

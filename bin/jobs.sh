@@ -1,0 +1,58 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # bin/rollout sources this file, and shares its variables and functions
+# Waits for a Job, and shows its progress. Logs are read by the container's name, since a policy may put a proxy first.
+
+can_see_jobs() { kube -n "$namespace" get jobs -o name > /dev/null; }
+
+# Prints Complete, Failed, Running, or Missing, which is also the state of a Job that cannot be read.
+job_state() { # JOB
+  local conditions
+  conditions=$(kube -n "$namespace" get job "$1" -o 'jsonpath={.status.conditions[?(@.status=="True")].type}') ||
+    conditions=Missing
+  case " $conditions " in
+    *' Complete '*) echo Complete ;;
+    *' Failed '*) echo Failed ;;
+    ' Missing ') echo Missing ;;
+    *) echo Running ;;
+  esac
+}
+
+# Prints `NAME|PHASE|REASON` for the newest pod of a Job. The reason says why the pod has not started.
+job_pod() { # JOB
+  kube -n "$namespace" get pods -l "job-name=$1" --sort-by=.metadata.creationTimestamp -o "jsonpath={range .items[*]}\
+{.metadata.name}|{.status.phase}{.status.initContainerStatuses[?(@.name==\"recover\")].state.running.startedAt}|\
+{.status.containerStatuses[*].state.waiting.message}{\"\\n\"}{end}" | tail -n 1 || true
+}
+
+job_log() { kube -n "$namespace" logs "$(job_pod "$1" | cut -d '|' -f 1)" -c "$2"; } # JOB CONTAINER
+
+# The newest warning about an object, such as a quota's refusal of a pod. Events outlive an earlier object of that name.
+newest_warning() { # KIND NAME
+  local uid
+  uid=$(kube -n "$namespace" get "$1" "$2" -o 'jsonpath={.metadata.uid}') || return 0
+  kube -n "$namespace" get events --field-selector "type=Warning,involvedObject.uid=$uid" --sort-by=.lastTimestamp \
+    -o 'jsonpath={.items[-1:].message}' || true
+}
+
+# Whether the Job completes. Sets `job_line` to the last line of its log, or to the reason why it has none. Without
+# SECONDS, the wait lasts as long as a pod of the Job runs, and WAIT limits only the time without one.
+await_job() { # JOB CONTAINER [SECONDS]
+  local until=$((SECONDS + ${3:-$wait_s})) shown='' result pod phase reason
+  while true; do
+    result=$(job_state "$1") job_line="waiting for the Job $1, which is not in $namespace yet" phase=''
+    if [ "$result" != Missing ]; then
+      IFS='|' read -r pod phase reason <<< "$(job_pod "$1")"
+      job_line=$(kube -n "$namespace" logs "$pod" -c "$2" --tail=1) || job_line=''
+      if [ -z "$job_line" ]; then
+        [ -n "$reason" ] || reason=$(if [ -n "$pod" ]; then newest_warning pod "$pod"; else newest_warning job "$1"; fi)
+        job_line="the Job $1 has no output yet${reason:+: $reason}"
+      fi
+    fi
+    [ "$job_line" = "$shown" ] || say "$job_line"
+    shown=$job_line
+    case $result in Complete) return 0 ;; Failed) return 1 ;; esac
+    # A pod is Pending while its init container `recover` runs, and job_pod then appends that container's start time.
+    [[ $# == 3 || ($phase != Running && $phase != Pending?*) ]] || until=$((SECONDS + wait_s + 1))
+    [ $SECONDS -lt $until ] || die "not done after ${3:-$wait_s} s: $job_line. $state. To continue: $again"
+    sleep 1
+  done
+}

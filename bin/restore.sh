@@ -1,0 +1,258 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # production.sh sources this file, and shares its variables and functions
+# `rollout restore`: docs/operations/runbook.md. All its state is in git, so any clone can continue it. The parameter
+# restoreRequest has the argument of the command from its first commit to its last.
+#
+#   the overlay has               what is left to do
+#   neither parameter             check, choose and verify a backup, ask, and pin the backup in restoreFrom
+#   both parameters               make the last backup, and stop the cluster
+#   both, and `stop`              delete the claims, and start the Job
+#   both, and `restore`           wait for the Job, and remove it
+#   restoreDone, the Job's end     wait for the servers, and remove the parameters
+#
+# A run that begins in one of the first three states verifies and asks again. A later one deletes nothing.
+
+restore_cluster() { # [FILE | TIME | latest] [OPTION...]
+  read_restore_arguments "$@"
+  again=$(printed restore "$@")
+  need_jobs
+  refuse_template
+  can_look || die "cannot read the Application $(application); nothing was changed. Set KUBECONFIG. On a new Kubernetes cluster, first run:
+  WAIT=0 $(printed switch stopped) && $(printed install)"
+  begin "${recovery_files[@]}"
+  wait_for is_followed # also the evidence that kubectl reaches the cluster of this overlay
+
+  if [ "$environment" = recovery ]; then
+    continue_restore
+  elif [[ -n $resumed && $(git log -1 --format=%B) == *'Rollout: store restore done'* ]]; then
+    die "this run has only pushed the last commit of an earlier restore, which is complete. Only to replace the data once more, run: $again"
+  elif [[ -n $(parameter restoreDone) && $environment != stopped ]]; then
+    refuse_other_restore "$(parameter restoreDone)"
+  else
+    check_restore
+    choose_backup
+    confirm_restore
+    pin_backup
+    [ -z "$wants_last_backup" ] || make_last_backup
+    replace_claims
+  fi
+  end_restore
+}
+
+read_restore_arguments() {
+  local word usage='restore [FILE | TIME | latest] [--yes] [--no-last-backup] [--timeline=NAME] [--exclude-keyspaces=NAMES] [--disk=SIZE]'
+  asked_file='' asked_time='' asked_timeline='' asked_exclude='' asked_disk='' is_confirmed='' wants_last_backup=1
+  for word; do
+    [[ $word == -* || -z $asked_file$asked_time ]] || die "give one file or time; nothing was changed. Usage: $usage"
+    case $word in
+      --yes) is_confirmed=1 ;;
+      --no-last-backup) wants_last_backup='' ;;
+      --timeline=*) asked_timeline=${word#*=} ;;
+      --exclude-keyspaces=*) asked_exclude=${word#*=} ;;
+      --disk=*) asked_disk=${word#*=} ;;
+      -h | --help) say "usage: $usage"; exit 0 ;;
+      -*) die "there is no option $word; nothing was changed. Usage: $usage" ;;
+      *.backup) asked_file=/backup/${word#/backup/} ;;
+      latest | [0-9]*) asked_time=$word ;;
+      *) die "'$word' is neither a time nor a name that ends in .backup; nothing was changed. Usage: $usage" ;;
+    esac
+  done
+  [[ -n $asked_time || -z $asked_timeline$asked_exclude$asked_disk ]] ||
+    die "--timeline, --exclude-keyspaces and --disk need a time, or latest; nothing was changed"
+  [[ ${asked_file#/backup/} != */* ]] ||
+    die "give the name of a backup in the claim or the bucket, not a path; nothing was changed. To list them: $(printed backups)"
+  restore_request=$asked_file$asked_time${asked_timeline:+,timeline:$asked_timeline}${asked_exclude:+,without:$asked_exclude}
+}
+
+# Without an argument, the command continues any restore.
+is_same_request() {
+  [[ -z $restore_request || $restore_request == "$(parameter restoreRequest)" || $restore_request == "$(parameter restoreFrom)" ]]
+}
+
+forget_restore() { set_parameter restoreRequest ''; set_parameter restoreDone ''; }
+
+# A restore that somebody has forgotten to end must not pass for the one that is wanted now.
+refuse_other_restore() { # TIME at which its Job completed
+  [[ $1 > $(an_hour_ago) ]] && is_same_request && return 0
+  die "an earlier restore brought its data back at $1, but was not ended. This run has restored nothing. To end that one:
+  $(printed switch "$(usual_environment)")
+Only to replace the data once more, then run: $again"
+}
+
+continue_restore() {
+  wait_for is_restoring
+  local result
+  result=$(job_state restore)
+  [ "$result" != Complete ] || refuse_other_restore "$(kube -n "$namespace" get job restore -o 'jsonpath={.status.completionTime}')"
+  is_same_request || die "another restore has begun; nothing was changed. To finish that one:
+  $(printed restore)
+To discard it: $(printed switch stopped) && $again"
+  say 'continuing the restore, which deletes nothing'
+  [ "$result" != Failed ] || delete_job restore # self-heal creates a new one, which resumes
+}
+
+# Before the stop
+
+check_restore() {
+  [[ -n $is_confirmed ]] || has_terminal ||
+    die "a restore deletes the cluster's data, and there is no terminal to ask; nothing was changed. To confirm it: $again --yes"
+  ! uses partition || refuse_partial_release
+  if ! uses '(partition|rolling)'; then
+    read_rollout
+    [ "$environment" != stopped ] || rollout_phase=$last_phase
+    [[ $rollout_phase != rejected || -n $force ]] ||
+      die "the last revision was rejected, so no store would start; nothing was changed. Revert its commit. If you have done that since the stop, set FORCE=1"
+  fi
+  [ "$(kube -n "$namespace" auth can-i delete persistentvolumeclaims)" = yes ] ||
+    die "you may not delete claims in $namespace; nothing was changed"
+  local policy
+  policy=$(kube -n "${argocd:-argocd}" get applications.argoproj.io "$(application)" -o \
+    'jsonpath={.spec.syncPolicy.automated.prune} {.spec.syncPolicy.automated.enabled} {.spec.ignoreDifferences[*].kind}') || true
+  [[ $policy == 'true '* && $policy != *false* ]] || say 'warning: Argo CD does not sync and prune by itself, so do that after each commit'
+  [[ $policy == *Job* ]] || say "warning: if a policy rewrites images, self-heal restarts the Job. To prevent that, with the manifests of 0.7.0 or later:
+  kubectl apply --server-side -k $production/bootstrap"
+  [ -z "$sync_failure" ] || say "warning: ${sync_failure#; }"
+  refuse_terminating_claim
+  await_running_backups
+  delete_job rollout-verify # that of an interrupted run would count against the quota
+  refuse_tight_quota 'The cluster was not changed'
+}
+
+# Sets `verified_file` and `verified_line`.
+choose_backup() {
+  chosen_path=$(parameter restoreFrom)
+  if [[ -n $chosen_path ]] && ! uses recover && is_same_request; then
+    say "$parameters_file pins $chosen_path. For another backup, give its name"
+  elif [ -n "$asked_file" ]; then
+    chosen_path=$asked_file
+  elif [ "$restore_request" = latest ] && ! uses '(archiver|beside)'; then
+    say 'the overlay has no archiver, so the latest state is that of the newest backup'
+    chosen_path=/backup
+  elif [ -n "$asked_time" ] || uses recover; then
+    recover_for_restore
+    [ "$asked_time$asked_timeline" != latest ] || prefer_newer_backup
+  else
+    ! uses archiver || say "taking the newest backup. For the later writes in the archive: $(printed restore latest)"
+    chosen_path=/backup
+  fi
+  state='the cluster was not changed'
+  [[ $chosen_path =~ ^[[:print:]]+$ && $chosen_path != *\'* ]] || die "the name of a backup has no quotes or control characters, and $state"
+  if ! read_with_job verify "$chosen_path" || ! has_verified; then
+    die "no backup was verified, and $state. To see the backups that you can name: $(printed backups)"
+  fi
+  grep -E '^restore: (skipped|the backup)' "$scratch/verify.log" | sed 's/^restore/rollout: warning/' || true
+  verified_line=${job_line#restore: verified }
+  verified_line=${verified_line%; nothing was restored}
+}
+
+# Sets `chosen_path` to the file that a Job makes from the archive. Without a time, `rollout recover` has committed that Job.
+recover_for_restore() {
+  local name
+  [ -z "$asked_time" ] || start_recovery "$asked_time" "$asked_timeline" "$asked_exclude" "$asked_disk"
+  # shellcheck disable=SC2119 # without a limit
+  until await_recovery; do
+    [[ $job_line == *--timeline* && -n $asked_time ]] ||
+      die "the archive gave no backup, and the cluster was not changed. To take the newest backup instead: $(printed restore)"
+    if [ -n "$is_confirmed" ]; then
+      for name in $(timelines_in "$job_line"); do echo "  $again --timeline=$name"; done
+      die 'the archive has several timelines, and the cluster was not changed. Run one of the commands above'
+    fi
+    until ask 'Which timeline? The newest may be that of an empty replacement.' &&
+      [[ -n $reply && " $(timelines_in "$job_line" | xargs) " == *" $reply "* ]]; do :; done
+    asked_timeline=$reply
+    start_recovery "$asked_time" "$asked_timeline" "$asked_exclude" "$asked_disk"
+  done
+  chosen_path=$(kube_loud -n "$namespace" get job "$(recovery_job)" \
+    -o 'jsonpath={.spec.template.spec.containers[?(@.name=="recover")].args[5]}')
+}
+
+# An archiver that has failed long ago leaves an archive that is older than the nightly backup.
+prefer_newer_backup() {
+  local newer
+  read_backups
+  newer=$(NAME=${chosen_path##*/} awk '$5 == ENVIRON["NAME"] { exit } $4 == "full" { print $5; exit }' <<< "$backups")
+  [ -n "$newer" ] || return 0
+  say "$newer is newer than the end of the archive"
+  chosen_path=/backup # the Job refuses to choose among clusters that share a prefix
+}
+
+# Sets `doomed_claims`, and withdraws `wants_last_backup` if that backup is impossible or declined.
+confirm_restore() {
+  doomed_claims=$(data_claims) || die "cannot list the claims in $namespace, and $state"
+  ! uses '(stop|beside)' || wants_last_backup=''
+  cat << END
+
+  restore  $verified_line
+  into     the namespace $namespace of the context $(kube config current-context || true)
+  deleting ${doomed_claims:-no claim, since none is left}
+
+END
+  [ -z "$(parameter restoreUnfinished)" ] || say 'an unfinished restore has begun to fill these claims'
+  [ -z "$is_confirmed" ] || return 0
+  if [ -n "$wants_last_backup" ]; then
+    ask 'Make a last backup of the present data? It deletes no other backup. [Y/n]'
+    [[ $reply != [Nn]* ]] || wants_last_backup=''
+  fi
+  ask "All writes since that backup will be lost. To restore, type the namespace ($namespace):"
+  [ "$reply" != "$namespace" ] || return 0
+  if uses '(stop|recover)' || [ -n "$(parameter restoreFrom)" ]; then
+    die "cancelled, and $state. To take this restore out of git: $(printed switch "$(usual_environment)")"
+  fi
+  die "cancelled, and $state"
+}
+
+pin_backup() {
+  follow_unrelated_push || true # the question may have waited for long
+  begin "${recovery_files[@]}"
+  push_retries=3 # once the cluster is stopped, a colleague's unrelated push must not end the restore
+  withdraw_recovery
+  set_parameter restoreFrom "$verified_file"
+  set_parameter restoreDone ''
+  [[ -z $restore_request && -n $(parameter restoreRequest) ]] || set_parameter restoreRequest "${restore_request:-newest}"
+  commit_edits 'Pin the verified backup' "$verified_line" 'restore pinned' || true
+}
+
+make_last_backup() {
+  state='the cluster still runs with its data'
+  say 'making a last backup'
+  run_backup --before-restore || die "the last backup has failed, and $state. It needs a quorum, room in the claim, and stores of 0.7.0 or later. To restore without it:
+  $again --no-last-backup"
+  [ -z "$new_backup" ] || say "to return to the present data later: $(printed restore "$new_backup")"
+}
+
+# After the stop
+
+replace_claims() {
+  await_running_backups
+  commit_switch stopped
+  state='the cluster is stopping, and this run has deleted no claim'
+  await_environment
+  state='the cluster is stopped, and its claims are being deleted'
+  follow_unrelated_push || true
+  begin "${recovery_files[@]}" # nobody else has continued this restore
+  # shellcheck disable=SC2086 # the names have no spaces
+  [ -z "$doomed_claims" ] || kube_loud -n "$namespace" delete pvc $doomed_claims --ignore-not-found "--timeout=${wait_s}s" ||
+    die "$state, but some remain. Delete any pod that still mounts one, then: $again"
+  doomed_claims=$(data_claims) || die "$state, but they cannot be listed. To continue: $again"
+  [ -z "$doomed_claims" ] || die "the cluster is stopped, and has the further claims $doomed_claims. To continue: $again"
+  commit_switch recovery
+}
+
+end_restore() {
+  push_retries=3
+  if [ "$environment" = recovery ]; then
+    state='the Job restore continues in the cluster'
+    await_environment
+    # Only this command is sure to have deleted the claims.
+    [[ $job_line != *'restored already'* || -n $(parameter restoreRequest) ]] ||
+      die "the Job has found an earlier restore, and has restored nothing. To keep the present data: $(printed switch "$(usual_environment)")"
+    editing=("${recovery_files[@]}")
+    set_parameter restoreDone "$(date -u +%FT%TZ)"
+    commit_switch "$(usual_environment)"
+  fi
+  state='the data is back, and the restore is ending'
+  await_servers
+  editing=("${recovery_files[@]}")
+  forget_restore
+  commit_edits 'End the restore' '' 'restore done' || true
+  say 'done: the data is restored, and the cluster serves'
+}

@@ -1,0 +1,265 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # production.sh sources this file, and shares its variables and functions
+# `switch` and `verify-backup` for a production overlay: the single steps of a restore, and their guards. They judge by
+# the StatefulSets and the Job, since any other object can keep the Application from being Synced and Healthy.
+#
+# The parameter restoreUnfinished marks a cluster that was stopped during a restore. It would start without its data.
+
+switch() { # ENVIRONMENT
+  local to=${1:-} old_claims=''
+  [[ $to =~ ^(automatic|rolling|partitioned|stopped|recovery)$ ]] ||
+    die "no environment '$to': switch takes one of: automatic rolling partitioned stopped recovery"
+  service=store
+  begin "${recovery_files[@]}"
+  refuse_template
+  [[ $to != rolling || ! $base =~ [?\&]ref=v?0\.[0-5]\. ]] ||
+    die "the component rolling needs the manifests of 0.6.0, so nothing was changed. Raise every ?ref= in $list first"
+  if uses partition; then
+    [[ $to == stopped || $to == "$environment" ]] || refuse_partial_release
+  elif [[ $to =~ ^(rolling|partitioned)$ ]] && ! uses rolling; then
+    refuse_rejected_revision "$to"
+  fi
+  [[ $to != recovery || $environment == recovery || -n $(parameter restoreUnfinished) ]] || old_claims=$(data_claims) || true
+  [[ ${UNCHECKED:-} == 1 || $to == "$environment" ]] || guard_switch "$to" "$old_claims"
+
+  editing=("${recovery_files[@]}")
+  if [[ $environment:$to == recovery:stopped ]]; then
+    forget_restore
+    is_restored || set_parameter restoreUnfinished true
+  fi
+  [[ $to =~ ^(stopped|recovery)$ ]] || forget_restore
+  commit_switch "$to"
+  again="$(printed switch "$to")$repeated, which only waits"
+  can_wait || return 0
+  await_environment
+  [[ -z $old_claims || ${job_line:-} != *'restored already'* ]] ||
+    die "nothing was restored, since the cluster has started on its old claims. To replace its data: $(printed switch "$(usual_environment)") && $(printed restore)"
+  say "done: the environment is $to"
+}
+
+refuse_partial_release() {
+  local at
+  at=$(parameter partition)
+  [ "${at:-0}" = 0 ] || die "a release is in progress: store is at partition $at. $(printed promote) or $(printed rollback) comes first"
+}
+
+commit_switch() { # ENVIRONMENT
+  editing=("${recovery_files[@]}")
+  case $1 in
+    stopped) drop restore; use stop ;;
+    recovery) drop stop; use restore ;;
+    automatic) drop '(stop|restore|partition|rolling)' ;;
+    rolling) drop '(stop|restore|partition)'; use rolling ;;
+    partitioned) drop '(stop|restore|rolling)'; use partition ;;
+  esac
+  [ "$1" = stopped ] || set_parameter restoreUnfinished ''
+  [[ $1 =~ ^(stopped|recovery)$ ]] || { withdraw_recovery; set_parameter restoreFrom ''; }
+  commit_edits "Switch to $1" '' "switch $1" || say "the environment already is $1"
+  locate
+  version_file='' rollout_file=''
+  [ "$1" = stopped ] || load
+}
+
+# Fails if the files are unchanged.
+commit_edits() { # SUBJECT BODY STEP
+  if git diff --quiet -- "${recovery_files[@]}"; then
+    editing=()
+    return 1
+  fi
+  commit "$@" "${recovery_files[@]}"
+  state="the commit '$1' is pushed, and Argo CD applies it whether or not this waits"
+}
+
+# Guards
+
+guard_switch() { # ENVIRONMENT OLD-CLAIMS
+  local anyway
+  anyway="UNCHECKED=1 $(printed switch "$1")"
+  if ! can_see_jobs; then
+    [[ $environment != recovery || $1 == stopped ]] && return 0
+    [[ -n $force || $wait_s == 0 ]] ||
+      die "cannot read the Job restore, so the restore may be unfinished; nothing was changed. Set KUBECONFIG, or FORCE=1"
+    say "warning: cannot read the Job restore. Unless it is Complete, the cluster is left without its data"
+    return 0
+  fi
+  case $environment:$1 in
+    recovery:stopped) ;; # no backup succeeds during a restore
+    *:stopped) await_running_backups ;;
+    stopped:recovery)
+      [[ -z $2 || -z $(parameter restoreFrom) ]] ||
+        die "the old claims still exist, so nothing would be restored; nothing was changed. This deletes their data:
+  $(claim_deletion)
+If they have no keys: $anyway"
+      ;;
+    recovery:*)
+      is_restored || die "the Job restore has not completed, so the cluster may lack its data; nothing was changed. To finish the restore:
+  $(printed restore)
+To give it up, as after the Job has refused a cluster with keys: $anyway"
+      ;;
+    stopped:*)
+      [[ -z $(parameter restoreUnfinished) && -z $(parameter restoreFrom) ]] || has_all_claims ||
+        die "a restore has begun to replace the claims, so the cluster would start without its data; nothing was changed. To restore it:
+  $(printed restore)
+To start it as it is: $anyway"
+      ;;
+  esac
+}
+
+# Whether every server still has the claim that it had before the restore.
+has_all_claims() {
+  local claims service ordinal
+  [ -z "$(parameter restoreUnfinished)" ] && claims=$(data_claims) || return 1
+  for service in store coordinator; do
+    for ((ordinal = $(entry_value replicas count) - 1; ordinal >= 0; ordinal--)); do
+      [[ " $claims " == *" data-$service-$ordinal "* ]] || return 1
+    done
+  done
+}
+
+is_restored() { has_restore_job && [ "$(job_state restore)" = Complete ]; }
+
+# Conditions for wait_for
+
+# Whether the Application follows this overlay, and has read its newest commit. Sets `sync_failure`.
+is_followed() {
+  local revision phase message
+  application_is_ours || return 1
+  IFS='|' read -r revision phase message < <(kube -n "${argocd:-argocd}" get applications.argoproj.io "$(application)" -o \
+    'jsonpath={.status.sync.revision}|{.status.operationState.phase}|{.status.operationState.message}' | tr '\n' ' ')
+  sync_failure=''
+  [[ ! $phase =~ Failed|Error && $message != *Retrying* ]] || sync_failure="; the sync fails: $message"
+  ! includes_head "$revision" || return 0
+  trouble="waiting for Argo CD to read commit $(git rev-parse --short=9 HEAD)$sync_failure"
+  [ -z "$superseded" ] || trouble="a later commit has changed ${superseded//$'\n'/, }"
+  return 1
+}
+
+is_stopped() {
+  local counts left
+  is_followed || return 1
+  trouble="waiting for Argo CD to stop the StatefulSets$sync_failure"
+  counts=$(kube -n "$namespace" get statefulsets store coordinator -o 'jsonpath={.items[*].spec.replicas}') &&
+    [ "$counts" = '0 0' ] || return 1
+  trouble="cannot read the pods and Jobs in $namespace"
+  left=$(kube -n "$namespace" get pods,jobs -o name |
+    sed -nE 's/^pod[/]((store|coordinator)-[0-9]+)$/\1/p; s/^job.*[/]restore$/job\/restore/p' | xargs) || return 1
+  trouble="waiting for the end of $left"
+  [ -z "$left" ]
+}
+
+# Whether the Job restore is that of this overlay, and not an earlier one that has verified or restored another file.
+has_restore_job() {
+  local arguments file
+  trouble="waiting for Argo CD to create the Job restore${sync_failure:-}"
+  arguments=$(kube -n "$namespace" get job restore \
+    -o 'jsonpath={.metadata.deletionTimestamp}{.spec.template.spec.containers[?(@.name=="restore")].args[*]}') || return 1
+  file=$(parameter restoreFrom)
+  if uses '(recover|beside-time)'; then
+    [[ $arguments == 'restore '*"_$(parameter recoverId)_.backup" ]]
+  else
+    [ "$arguments" = "restore ${file:-/backup}" ]
+  fi
+}
+is_restoring() { is_followed && has_restore_job; }
+
+# Whether both StatefulSets are those of the overlay, and have all their pods.
+has_servers() {
+  local service wanted stated ready updated awaits strategy expected=''
+  local own='.metadata.annotations.ashlar\.dev'
+  is_followed || return 1
+  for service in coordinator store; do
+    wanted=$(entry_value replicas count)
+    IFS='|' read -r stated ready updated awaits strategy < <(kube -n "$namespace" get statefulset $service -o \
+      "jsonpath={.spec.replicas}|{.status.readyReplicas}|{.status.updatedReplicas}|{$own/await-restore}|{$own/rollout}")
+    [ $service != store ] || expected=$(! uses restore || echo true)$(! is_automatic || echo automatic)
+    trouble="waiting for Argo CD to apply the StatefulSet $service$sync_failure"
+    [ "$stated $awaits$strategy" = "$wanted $expected" ] || return 1
+    [ "${ready:-0}" != "$wanted" ] || continue
+    ! is_automatic || rollout_complete || [ -z "$given_up" ] || return 1
+    trouble=$(unsettled_pods) || true
+    trouble=${trouble:-$(newest_warning statefulset $service)}
+    trouble="${ready:-0} of $wanted ${service}s are ready${trouble:+: $trouble}"
+    return 1
+  done
+  trouble="${updated:-0} of $wanted stores are updated"
+  if is_automatic; then rollout_complete; else [ "${updated:-0}" -ge $((wanted - partition)) ]; fi && is_serving
+}
+
+# Pods are also ready while the keys are closed. The coordinators of 0.6.0 report nothing, or leave a stale report.
+is_serving() {
+  local fields generation revision reported health message seen='.metadata.annotations.status\.ashlar\.dev/health'
+  trouble="cannot read the StatefulSet coordinator in $namespace"
+  fields=$(kube -n "$namespace" get statefulset coordinator -o \
+    "jsonpath={.metadata.generation}|{.status.updateRevision}|{$seen-generation} {$seen-revision}|{$seen}|{$seen-message}") || return 1
+  IFS='|' read -r generation revision reported health message <<< "$fields"
+  [[ -n $health && ${reported#* } == "$revision" ]] || return 0
+  trouble="waiting for the leading coordinator's report"
+  [ "${reported% *}" = "$generation" ] || return 1
+  trouble="the cluster is $health: $message"
+  [ "$health" = healthy ]
+}
+
+await_servers() { wait_for has_servers; }
+
+await_environment() {
+  case $environment in
+    stopped) wait_for is_stopped ;;
+    recovery)
+      wait_for is_restoring
+      wait_for has_all_pods
+      await_job restore restore || die "the restore has failed: $job_line. Fix the cause, and run the Job again:
+  $(printed restore)
+To restore another backup, stop the cluster first: $(printed switch stopped)"
+      ;;
+    *) await_servers ;;
+  esac
+}
+
+# The Job's log cannot tell that a quota or a policy refuses a server's pod.
+has_all_pods() {
+  local name counts
+  [ "$(job_state restore)" = Running ] || return 0
+  for name in coordinator store; do
+    counts=$(kube -n "$namespace" get statefulset $name -o 'jsonpath={.status.replicas} {.spec.replicas}') || counts='0 0'
+    [[ ${counts% *} != "${counts#* }" || $counts == '0 0' ]] || continue
+    trouble=$(newest_warning statefulset $name)
+    trouble="waiting for the pods of $name${trouble:+: $trouble}"
+    return 1
+  done
+}
+
+# Whether the last Job has verified a backup. Sets `verified_file`.
+has_verified() {
+  [[ $job_line =~ ^restore:\ verified\ (/[[:print:]]+)\ with\ [0-9]+\ keys, ]] && verified_file=${BASH_REMATCH[1]}
+}
+
+# With the components stop and restore, the Job `restore` only verifies. An earlier Job goes first: its result may be
+# that of another backup.
+verify_backup() {
+  local jobs deadline=$((SECONDS + wait_s))
+  uses stop || die "the cluster runs: $(printed switch stopped) comes first; nothing was changed"
+  need_jobs
+  switch stopped
+  again=$(printed verify-backup)
+  until jobs=$(kube -n "$namespace" get jobs -o name) && ! grep -q '/restore$' <<< "$jobs"; do
+    [ $SECONDS -lt $deadline ] || die "an earlier Job restore is still in $namespace, so delete no claim. To continue: $again"
+    sleep 1
+  done
+  refuse_tight_quota 'The restore would stall, so delete no claim'
+  editing=("$list")
+  use restore
+  commit 'Verify the backup' '' 'verify-backup' "$list"
+  state='the backup is not verified, so delete no claim'
+  await_job restore restore || die "$state. Fix the cause, or start the cluster again: $(printed switch "$(usual_environment)")"
+  has_verified || die "$state. The image and the overlay's ?ref= must be 0.6.0 or later"
+  editing=("${recovery_files[@]}")
+  set_parameter restoreFrom "$verified_file"
+  drop restore
+  commit 'Pin the verified backup' "$job_line" 'verify-backup done' "${recovery_files[@]}"
+  cat << END
+rollout: these steps replace the cluster with that backup, and discard all later writes:
+  $(claim_deletion)
+  $(printed switch recovery)
+  $(printed switch "$(usual_environment)")
+To keep the cluster as it is, run only the last step.
+END
+}
