@@ -234,12 +234,10 @@ has_verified() {
 
 # With the components stop and restore, the Job `restore` only verifies. An earlier Job goes first: its result may be
 # that of another backup.
-verify_backup() {
-  local jobs deadline=$((SECONDS + wait_s))
-  uses stop || die "the cluster runs: $(printed switch stopped) comes first; nothing was changed"
-  need_jobs
+start_verification() {
+  local jobs deadline
   switch stopped
-  again=$(printed verify-backup)
+  again=$(printed verify-backup) deadline=$((SECONDS + wait_s))
   until jobs=$(kube -n "$namespace" get jobs -o name) && ! grep -q '/restore$' <<< "$jobs"; do
     [ $SECONDS -lt $deadline ] || die "an earlier Job restore is still in $namespace, so delete no claim. To continue: $again"
     sleep 1
@@ -248,6 +246,18 @@ verify_backup() {
   editing=("$list")
   use restore
   commit 'Verify the backup' '' 'verify-backup' "$list"
+}
+
+# Whether the overlay's newest commit has started a verification, as after a pull request or an interruption.
+is_verifying() {
+  uses restore && git log -1 --format=%B -- "$production" | grep -x 'Rollout: store verify-backup' > /dev/null &&
+    [ "$(job_state restore)" != Failed ]
+}
+
+verify_backup() {
+  uses stop || die "the cluster runs: $(printed switch stopped) comes first; nothing was changed"
+  need_jobs
+  if is_verifying; then begin "${recovery_files[@]}"; else start_verification; fi
   state='the backup is not verified, so delete no claim'
   await_job restore restore || die "$state. Fix the cause, or start the cluster again: $(printed switch "$(usual_environment)")"
   has_verified || die "$state. The image and the overlay's ?ref= must be 0.6.0 or later"

@@ -201,7 +201,7 @@ e2e: jdk
 	JAVA_HOME="$(JDK)" NATIVE=$(NATIVE) services/tests/e2e/run $(DRILLS)
 
 # These drills need an overlay, so ENVIRONMENT=partitioned gives them the one in their line `# Environment:`.
-OVERLAY_DRILLS = all-volumes-lost backup-s3 life-beside partitioned-release partitioned-rollback point-in-time quorum-loss
+OVERLAY_DRILLS = all-volumes-lost backup-s3 keys-deleted life-beside partitioned-release partitioned-rollback point-in-time quorum-loss
 stated_environment = $(shell sed -n 's/^. Environment: //p' services/tests/e2e/drills/$1.sh)
 drill_environment = $(or $(filter-out $(if $(filter $1,$(OVERLAY_DRILLS)),partitioned),$(ENVIRONMENT)),$(call stated_environment,$1),partitioned)
 RUN_APART = $(if $(filter-out partitioned,$(ENVIRONMENT)),,$(OVERLAY_DRILLS))

@@ -6,9 +6,7 @@
 cluster_id() { cluster_view | grep -o '"cluster_id":"[^"]*"' | sed -n 1p; }
 client_up
 put "$(service_url)" recovery/before kept
-back_up_now backup-now
-seen "$(kn logs job/backup-now --tail=1)"
-kn delete job backup-now > /dev/null
+rollout backup
 put "$(service_url)" recovery/after lost
 lost=$(cluster_id)
 

@@ -52,7 +52,7 @@ back_up_now backup-later # the newest backup has that key, so only restoreFrom c
 follow_rollout() { (cd "$(deployed)" && export ASHLAR=$repository OVERLAY=$namespace ENVIRONMENT='' && follow_runbook "bin/rollout $1"); }
 echo "restoreFrom=$file" >> "$(overlay_file parameters.env)"
 push "Choose the backup"
-follow_rollout 'switch stopped'
+follow_rollout 'switch stopped            # 1'
 follow_rollout verify-backup
 said "verified $file with [0-9]+ keys, made at 20"
 printed=$(grep '^  kubectl .* delete pvc ' "$work/said") || die "no claims are named: $(cat "$work/said")"

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run
 # Restarts leave no gap in the archive. Then keys are deleted by mistake while a client writes, and all volumes are lost.
-# The steps that `make recover` prints return the cluster to the second before the mistake.
+# The command that `rollout recover` prints returns the cluster to the second before the mistake.
 in_production || return 0
 stage_begin
 eventually 240 "the archive has a recoverable period" archived_beyond "$(date +%s)"
@@ -36,15 +36,10 @@ eventually 180 "the empty cluster has a timeline of its own" archived_beyond "$(
 [[ $refused == *'several timelines'*'delete nothing'* && $refused != *'delete pvc'* ]] || die "unexpected refusal: $refused"
 
 steps=$(rollout recover "$(date -u -d "@$target" +%Y-%m-%dT%H:%M:%SZ)") || die "$steps"
-[[ $steps == *'the backup is verified'*TO=stopped*verify-backup*TO=recovery*TO=automatic* ]] || die "$steps"
+[[ $steps == *'the backup is verified'* ]] || die "$steps"
 reads "$(service_url)" life/empty-cluster serves
-rollout switch stopped
-steps=$(rollout verify-backup) || die "$steps"
+steps=$(as_printed "$steps" 'rollout restore' --yes) || die "$steps"
 [[ $steps == *'verified /backup/point-in-time-'* ]] || die "another backup was verified: $steps"
-read -r -a deletion < <(grep '^  kubectl' <<< "$steps")
-k "${deletion[@]:1}" > /dev/null
-rollout switch recovery
-rollout switch automatic
 becomes_healthy
 was_seeded
 

@@ -1,0 +1,130 @@
+package dev.ashlar.acceptance.commits;
+
+import java.nio.file.Path;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What the steps of a restore refuse. A function stands in for the cluster; the drills {@code life-restore-*} have one. */
+class RestoreGuardsTest {
+    private static final String CLAIMS = "CLAIMS=$(echo data-{store,coordinator}-{0,1,2}) ";
+    private static final String CLUSTER = """
+            cluster() {
+              case $* in
+                kustomize* | 'patch --local'*) kubectl "$@" ;;
+                *source.path*) echo 'kv|kv' ;;
+                *sync.revision*) echo "$(git rev-parse HEAD)|Succeeded|" ;;
+                *can-i*) echo yes ;;
+                *resourcequotas*) echo "${QUOTA:-}" | tr , '\\n' ;;
+                *statefulsets,deployments*) printf 'running %s\\n' 'store 2' 'coordinator 3' ;;
+                *'jobs -o jsonpath'*) echo "${BACKUP:-}" ;;
+                *'job restore'*args*) echo "${ARGS-restore /backup/a.backup}" ;;
+                *'job restore'*completionTime*) echo 2020-01-01T00:00:00Z ;;
+                *'job restore'*conditions*) echo "${JOB:-}" ;;
+                *'pvc -o name') printf 'pvc/%s\\n' backup ${CLAIMS:-} ;;
+                *'delete pvc'* | *create*) return 1 ;;
+              esac
+            }
+            export -f cluster
+            export KUBECTL=cluster FORCE=0 OVERLAY=kv
+            """;
+
+    @TempDir
+    private Path directory;
+
+    private Installation user;
+
+    @BeforeEach
+    void install() throws Exception {
+        user = Installation.create(directory);
+        user.given("""
+                gitops/production/make-overlay kv images.example && echo restoreFrom=/backup/a.backup >> kv/parameters.env &&
+                git add kv && git commit -q -m Install && git push -q origin main""");
+    }
+
+    @Test
+    void aStopDoesNotKillARunningBackup() throws Exception {
+        assertThat(refused("BACKUP='nightly|backup|' bin/rollout switch stopped")).contains("nightly is running");
+
+        assertThat(run("BACKUP='nightly|backup|Complete' bin/rollout switch stopped")).contains("pushed");
+    }
+
+    @Test
+    void aStoppedClusterRestoresOnlyWithoutItsClaimsAndStartsOnlyWithThem() throws Exception {
+        run("bin/rollout switch stopped");
+
+        assertThat(refused("CLAIMS=data-store-4 bin/rollout switch recovery")).contains("delete pvc data-store-4\n");
+        assertThat(refused("CLAIMS=data-store-2 bin/rollout switch automatic")).contains("without its data");
+        assertThat(run(CLAIMS + "bin/rollout switch automatic")).contains("pushed");
+    }
+
+    @Test
+    void aRestoreEndsOnlyAfterItsOwnJobHasCompleted() throws Exception {
+        run("bin/rollout switch recovery");
+
+        for (String job : new String[] {
+            "JOB=", "JOB=Failed", "JOB=Complete ARGS='restore /backup/a.backup --verify'", "JOB=Complete ARGS='restore /backup'"
+        }) {
+            assertThat(refused(job + " bin/rollout switch automatic")).contains("has not completed");
+        }
+        assertThat(refused("KUBECTL=false WAIT=1 bin/rollout switch automatic")).contains("cannot read the Job");
+        assertThat(run("JOB=Complete bin/rollout switch automatic")).contains("pushed");
+    }
+
+    @Test
+    void aStopDoesNotHideAnUnfinishedRestoreAndThePrintedOverrideWorks() throws Exception {
+        run("bin/rollout switch recovery && bin/rollout switch stopped");
+
+        String refusal = refused(CLAIMS + "bin/rollout switch automatic");
+
+        assertThat(refusal).contains("without its data");
+        assertThat(run("unset OVERLAY; cd kv; " + refusal.substring(refusal.indexOf("UNCHECKED=1"))))
+                .contains("Switch to automatic");
+        assertThat(user.file("kv/parameters.env")).content().doesNotContain("restore");
+    }
+
+    @Test
+    void anEarlierRestoreDoesNotPassForTheOneThatIsWanted() throws Exception {
+        run("bin/rollout switch recovery");
+
+        assertThat(refused("WAIT=1 JOB=Complete bin/rollout restore --yes")).contains("has restored nothing");
+        assertThat(refused("WAIT=1 bin/rollout restore b.backup --yes")).contains("another restore has begun");
+    }
+
+    @Test
+    void mistakesInTheCommandChangeNothing() throws Exception {
+        assertThat(refused("WAIT=1 bin/rollout restore")).contains("no terminal", "restore --yes");
+        assertThat(refused("bin/rollout restore --yes")).contains("WAIT must be above 0");
+        assertThat(refused("bin/rollout restore --force")).contains("no option --force");
+        assertThat(refused("bin/rollout restore ~/a.backup")).contains("not a path");
+        assertThat(refused("bin/rollout restore a.backup latest")).contains("one file or time");
+        assertThat(refused("bin/rollout restore --disk=9Gi")).contains("need a time");
+        assertThat(refused("OVERLAY= bin/rollout restore")).contains("needs a production overlay");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mawk", "original-awk"})
+    void theQuotaMustHaveRoomForTheJobAndTheMissingStore(String awk) throws Exception {
+        String quotas = "limit a limits.memory 5Gi 3840Mi,limit b cpu 650m 0.5,limit c count/pods 6 5,limit d memory 3G 2Gi";
+
+        String refusal = refused("PATH='%s' WAIT=1 QUOTA='%s' bin/rollout restore --yes"
+                .formatted(Programs.pathWithAwk(directory, awk), quotas));
+
+        assertThat(refusal)
+                .contains("limits.memory=5Gi, and the restore needs 5376Mi", "count/pods=6, and the restore needs 7")
+                .doesNotContain("quota b", "quota d");
+    }
+
+    private String run(String line) throws Exception {
+        return user.run(CLUSTER + line);
+    }
+
+    private String refused(String line) throws Exception {
+        return user.refused(CLUSTER + line);
+    }
+}
