@@ -51,10 +51,14 @@ rollout_complete() {
   return 1
 }
 
-refuse_rejected_revision() { # ENVIRONMENT that would start it
+# In a stopped cluster, the coordinators' last verdict counts.
+is_rejected() {
   read_rollout
-  [ "$rollout_phase" != unknown ] || say "warning: the rollout is $rollout_text. $1 starts the revision in git, even a rejected one"
-  [ "$running_environment" != stopped ] || rollout_phase=$last_phase
-  [[ $rollout_phase != rejected || -n $force ]] ||
+  [[ $rollout_phase == rejected || ($running_environment == stopped && $last_phase == rejected) ]]
+}
+
+refuse_rejected_revision() { # ENVIRONMENT that would start it
+  ! is_rejected || [ -n "$force" ] ||
     die "the last revision was rejected, and $1 would give it to all stores: revert its commit first, or set FORCE=1; nothing was changed"
+  [ "$rollout_phase" != unknown ] || say "warning: the rollout is $rollout_text. $1 starts the revision in git, even a rejected one"
 }

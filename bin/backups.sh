@@ -68,7 +68,8 @@ render_restore() {
 # Whether the Job `restore` succeeds with an option that only reads. It runs under another name, with the claim, bucket
 # and patches of a real restore, and with the image that the stores have in the cluster, which Argo CD may override.
 read_with_job() { # verify|list PATH
-  local job=rollout-$1 reference code=0
+  local job=rollout-$1 reference resources='{}' code=0
+  [ "$1" != list ] || resources='{requests: {memory: 96Mi}, limits: {memory: 256Mi}}' # fits where a backup does
   render_restore
   reference=$(kube -n "$namespace" get statefulset store -o 'jsonpath={.spec.template.spec.containers[?(@.name=="store")].image}') ||
     die "cannot read the StatefulSet store in $namespace, and $state. Check KUBECONFIG, or run $(printed install)"
@@ -78,7 +79,7 @@ read_with_job() { # verify|list PATH
     spec:
       backoffLimit: 1
       ttlSecondsAfterFinished: 3600
-      template: {spec: {containers: [{name: restore, image: '$reference', args: [restore, '$2', --$1]}]}}" |
+      template: {spec: {containers: [{name: restore, image: '$reference', args: [restore, '$2', --$1], resources: $resources}]}}" |
     kube_loud -n "$namespace" create -f - > /dev/null || die "the Job $job was refused, as a restore's would be, and $state"
   await_job "$job" restore || code=$?
   job_log "$job" restore > "$scratch/$1.log" || code=1
@@ -96,7 +97,7 @@ delete_job() { # JOB
 read_backups() {
   need_jobs
   say 'a Job lists the backups' >&2
-  if ! read_with_job list /backup > /dev/null || ! grep -q '^TIME ' "$scratch/list.log"; then
+  if ! read_with_job list /backup > >(grep 'no output yet: ' >&2) || ! grep -q '^TIME ' "$scratch/list.log"; then
     die "the backups cannot be listed: $job_line. Fix the cause, then: $again"
   fi
   backups=$(grep -E '^[0-9]{4}-[-0-9]+T[:0-9]+Z  ' "$scratch/list.log") || true

@@ -5,7 +5,6 @@
 soak_s=${SOAK:-60}
 update_revision=unknown
 judged_commit=''
-push_retries=0
 
 auto_release() { # VERSION
   local judged verdict reason figures

@@ -16,14 +16,16 @@ job_state() { # JOB
   esac
 }
 
-# Prints `NAME|PHASE|REASON` for the newest pod of a Job. The reason says why the pod has not started.
-job_pod() { # JOB
+# Prints `NAME|JOB-UID|RUNNING|REASON` for the newest pod of a Job. RUNNING is empty unless this container runs, or the
+# init container `recover`. REASON says why a container has not started.
+job_pod() { # JOB CONTAINER
   kube -n "$namespace" get pods -l "job-name=$1" --sort-by=.metadata.creationTimestamp -o "jsonpath={range .items[*]}\
-{.metadata.name}|{.status.phase}{.status.initContainerStatuses[?(@.name==\"recover\")].state.running.startedAt}|\
-{.status.containerStatuses[*].state.waiting.message}{\"\\n\"}{end}" | tail -n 1 || true
+{.metadata.name}|{.metadata.ownerReferences[0].uid}|{.status.containerStatuses[?(@.name==\"$2\")].state.running.startedAt}\
+{.status.initContainerStatuses[?(@.name==\"recover\")].state.running.startedAt}|\
+{.status.containerStatuses[*].state.waiting.message}{\"\n\"}{end}" | tail -n 1 || true
 }
 
-job_log() { kube -n "$namespace" logs "$(job_pod "$1" | cut -d '|' -f 1)" -c "$2"; } # JOB CONTAINER
+job_log() { kube -n "$namespace" logs "$(job_pod "$1" "$2" | cut -d '|' -f 1)" -c "$2"; } # JOB CONTAINER
 
 # The newest warning about an object, such as a quota's refusal of a pod. Events outlive an earlier object of that name.
 newest_warning() { # KIND NAME
@@ -34,13 +36,13 @@ newest_warning() { # KIND NAME
 }
 
 # Whether the Job completes. Sets `job_line` to the last line of its log, or to the reason why it has none. Without
-# SECONDS, the wait lasts as long as a pod of the Job runs, and WAIT limits only the time without one.
+# SECONDS, the wait lasts as long as the container runs, and WAIT limits only the rest.
 await_job() { # JOB CONTAINER [SECONDS]
-  local until=$((SECONDS + ${3:-$wait_s})) shown='' result pod phase reason
+  local until=$((SECONDS + ${3:-$wait_s})) shown='' uids='' result pod uid running reason
   while true; do
-    result=$(job_state "$1") job_line="waiting for the Job $1, which is not in $namespace yet" phase=''
+    result=$(job_state "$1") job_line="waiting for the Job $1, which is not in $namespace yet" uid='' running=''
     if [ "$result" != Missing ]; then
-      IFS='|' read -r pod phase reason <<< "$(job_pod "$1")"
+      IFS='|' read -r pod uid running reason <<< "$(job_pod "$1" "$2")"
       job_line=$(kube -n "$namespace" logs "$pod" -c "$2" --tail=1) || job_line=''
       if [ -z "$job_line" ]; then
         [ -n "$reason" ] || reason=$(if [ -n "$pod" ]; then newest_warning pod "$pod"; else newest_warning job "$1"; fi)
@@ -50,9 +52,12 @@ await_job() { # JOB CONTAINER [SECONDS]
     [ "$job_line" = "$shown" ] || say "$job_line"
     shown=$job_line
     case $result in Complete) return 0 ;; Failed) return 1 ;; esac
-    # A pod is Pending while its init container `recover` runs, and job_pod then appends that container's start time.
-    [[ $# == 3 || ($phase != Running && $phase != Pending?*) ]] || until=$((SECONDS + wait_s + 1))
-    [ $SECONDS -lt $until ] || die "not done after ${3:-$wait_s} s: $job_line. $state. To continue: $again"
+    [[ -z $uid || $uids == *"$uid"* ]] || uids+=" $uid"
+    [ "$(wc -w <<< "$uids")" -le 3 ] ||
+      die "Argo CD keeps replacing the Job $1, probably since a policy changes it. Commit the changed fields, or add them to the Application's ignoreDifferences. To continue: $again"
+    [[ $# == 3 || -z $running ]] || until=$((SECONDS + wait_s + 1))
+    [ $SECONDS -lt $until ] ||
+      die "not done after ${3:-$wait_s} s: $job_line. Look for a pod that cannot start, or a sidecar that does not end; $state. To continue: $again"
     sleep 1
   done
 }

@@ -16,15 +16,14 @@ restore_cluster() { # [FILE | TIME | latest] [OPTION...]
   again=$(printed restore "$@")
   need_jobs
   refuse_template
-  can_look || die "cannot read the Application $(application); nothing was changed. Set KUBECONFIG. On a new Kubernetes cluster, first run:
-  WAIT=0 $(printed switch stopped) && $(printed install)"
+  can_look || die "cannot read the Application $(application); nothing was changed. Check KUBECONFIG. If the Kubernetes cluster is lost, see docs/operations/runbook.md"
   begin "${recovery_files[@]}"
   wait_for is_followed # also the evidence that kubectl reaches the cluster of this overlay
 
   if [ "$environment" = recovery ]; then
     continue_restore
-  elif [[ -n $resumed && $(git log -1 --format=%B) == *'Rollout: store restore done'* ]]; then
-    die "this run has only pushed the last commit of an earlier restore, which is complete. Only to replace the data once more, run: $again"
+  elif [[ -n $resumed && $(git log -1 --format=%B) == *'Rollout: store restore done'* ]] && has_recent_parameters; then
+    say 'that was the last commit of the interrupted restore'
   elif [[ -n $(parameter restoreDone) && $environment != stopped ]]; then
     refuse_other_restore "$(parameter restoreDone)"
   else
@@ -68,11 +67,13 @@ is_same_request() {
   [[ -z $restore_request || $restore_request == "$(parameter restoreRequest)" || $restore_request == "$(parameter restoreFrom)" ]]
 }
 
+has_recent_parameters() { [ -n "$(git log -1 --since='1 hour ago' --format=%h -- "$parameters_file")" ]; }
+
 forget_restore() { set_parameter restoreRequest ''; set_parameter restoreDone ''; }
 
 # A restore that somebody has forgotten to end must not pass for the one that is wanted now.
 refuse_other_restore() { # TIME at which its Job completed
-  [[ $1 > $(an_hour_ago) ]] && is_same_request && return 0
+  [[ -n $(parameter restoreRequest) && $1 > $(an_hour_ago) ]] && is_same_request && return 0
   die "an earlier restore brought its data back at $1, but was not ended. This run has restored nothing. To end that one:
   $(printed switch "$(usual_environment)")
 Only to replace the data once more, then run: $again"
@@ -87,7 +88,9 @@ continue_restore() {
   $(printed restore)
 To discard it: $(printed switch stopped) && $again"
   say 'continuing the restore, which deletes nothing'
-  [ "$result" != Failed ] || delete_job restore # self-heal creates a new one, which resumes
+  [ "$result" = Failed ] || return 0
+  say "the last attempt has failed: $(job_log restore restore | tail -n 1)"
+  delete_job restore # self-heal creates a new one, which resumes
 }
 
 # Before the stop
@@ -96,11 +99,13 @@ check_restore() {
   [[ -n $is_confirmed ]] || has_terminal ||
     die "a restore deletes the cluster's data, and there is no terminal to ask; nothing was changed. To confirm it: $again --yes"
   ! uses partition || refuse_partial_release
-  if ! uses '(partition|rolling)'; then
-    read_rollout
-    [ "$environment" != stopped ] || rollout_phase=$last_phase
-    [[ $rollout_phase != rejected || -n $force ]] ||
-      die "the last revision was rejected, so no store would start; nothing was changed. Revert its commit. If you have done that since the stop, set FORCE=1"
+  # A cluster that has served on must not return to a file that somebody chose long ago, unless a person sees its age.
+  if [[ -n $is_confirmed && $environment != stopped && ${restore_request:-latest} == latest* ]] &&
+    [[ -n $(parameter restoreFrom)$(parameter recoverAt) ]] && ! has_recent_parameters; then
+    die "$parameters_file has named a backup or a time for over an hour; nothing was changed. Give it as the argument, or withdraw it: $(printed switch "$environment")"
+  fi
+  if ! uses '(partition|rolling)' && [ -z "$force" ] && is_rejected; then
+    die "the last revision was rejected, so no store would start; nothing was changed. Revert its commit. If you have done that since the stop, set FORCE=1"
   fi
   [ "$(kube -n "$namespace" auth can-i delete persistentvolumeclaims)" = yes ] ||
     die "you may not delete claims in $namespace; nothing was changed"
@@ -113,7 +118,9 @@ check_restore() {
   [ -z "$sync_failure" ] || say "warning: ${sync_failure#; }"
   refuse_terminating_claim
   await_running_backups
-  delete_job rollout-verify # that of an interrupted run would count against the quota
+  # The Jobs of an interrupted run would count against the quota.
+  delete_job rollout-verify
+  if uses recover && [ "$(job_state "$(recovery_job)")" = Running ]; then await_job "$(recovery_job)" recover || true; fi
   refuse_tight_quota 'The cluster was not changed'
 }
 
@@ -129,7 +136,7 @@ choose_backup() {
     chosen_path=/backup
   elif [ -n "$asked_time" ] || uses recover; then
     recover_for_restore
-    [ "$asked_time$asked_timeline" != latest ] || prefer_newer_backup
+    [ "$asked_time" != latest ] || prefer_newer_backup
   else
     ! uses archiver || say "taking the newest backup. For the later writes in the archive: $(printed restore latest)"
     chosen_path=/backup
@@ -151,7 +158,7 @@ recover_for_restore() {
   # shellcheck disable=SC2119 # without a limit
   until await_recovery; do
     [[ $job_line == *--timeline* && -n $asked_time ]] ||
-      die "the archive gave no backup, and the cluster was not changed. To take the newest backup instead: $(printed restore)"
+      die "the archive gave no backup, and the cluster was not changed. Give a time that the message above calls usable, or a name from: $(printed backups)"
     if [ -n "$is_confirmed" ]; then
       for name in $(timelines_in "$job_line"); do echo "  $again --timeline=$name"; done
       die 'the archive has several timelines, and the cluster was not changed. Run one of the commands above'
@@ -169,16 +176,26 @@ recover_for_restore() {
 prefer_newer_backup() {
   local newer
   read_backups
-  newer=$(NAME=${chosen_path##*/} awk '$5 == ENVIRON["NAME"] { exit } $4 == "full" { print $5; exit }' <<< "$backups")
+  # The name of a timeline begins as the ID of its cluster does.
+  newer=$(NAME=${chosen_path##*/} awk -v cluster="^${asked_timeline%-*}" '
+    $5 == ENVIRON["NAME"] { exit }
+    $4 == "full" && $2 ~ cluster { print $5; exit }' <<< "$backups")
   [ -n "$newer" ] || return 0
   say "$newer is newer than the end of the archive"
-  chosen_path=/backup # the Job refuses to choose among clusters that share a prefix
+  chosen_path=/backup${asked_timeline:+/$newer} # without a name, the Job refuses to choose among clusters that share a prefix
 }
 
 # Sets `doomed_claims`, and withdraws `wants_last_backup` if that backup is impossible or declined.
 confirm_restore() {
   doomed_claims=$(data_claims) || die "cannot list the claims in $namespace, and $state"
-  ! uses '(stop|beside)' || wants_last_backup=''
+  if uses '(stop|beside)'; then
+    if [[ -n $wants_last_backup && -n $doomed_claims && -z $(parameter restoreRequest)$(parameter restoreUnfinished) ]]; then
+      [ -z "$is_confirmed" ] || die "a stopped cluster or a copy can make no last backup, and $state. To restore without it:
+  $again --no-last-backup"
+      say 'warning: a stopped cluster or a copy can make no last backup'
+    fi
+    wants_last_backup=''
+  fi
   cat << END
 
   restore  $verified_line
@@ -194,7 +211,9 @@ END
   fi
   ask "All writes since that backup will be lost. To restore, type the namespace ($namespace):"
   [ "$reply" != "$namespace" ] || return 0
-  if uses '(stop|recover)' || [ -n "$(parameter restoreFrom)" ]; then
+  if uses stop && ! has_all_claims; then
+    die "cancelled. The cluster stays stopped, and lacks its data. To restore it: $again"
+  elif uses '(stop|recover)' || [ -n "$(parameter restoreFrom)" ]; then
     die "cancelled, and $state. To take this restore out of git: $(printed switch "$(usual_environment)")"
   fi
   die "cancelled, and $state"
@@ -222,13 +241,18 @@ make_last_backup() {
 # After the stop
 
 replace_claims() {
+  local was=$environment
   await_running_backups
   commit_switch stopped
   state='the cluster is stopping, and this run has deleted no claim'
   await_environment
-  state='the cluster is stopped, and its claims are being deleted'
+  # A nightly backup may have rotated the file away since its verification. From now on, none can start.
+  [ "$was" = stopped ] || read_with_job verify "$verified_file" ||
+    die "the backup is no longer usable. The cluster is stopped, and has its data. To start it: $(printed switch "$(usual_environment)")"
   follow_unrelated_push || true
   begin "${recovery_files[@]}" # nobody else has continued this restore
+  [ "$(parameter restoreFrom)" = "$verified_file" ] || die "a later commit has pinned another backup, so no claim was deleted. To continue: $again"
+  state='the cluster is stopped, and its claims are being deleted'
   # shellcheck disable=SC2086 # the names have no spaces
   [ -z "$doomed_claims" ] || kube_loud -n "$namespace" delete pvc $doomed_claims --ignore-not-found "--timeout=${wait_s}s" ||
     die "$state, but some remain. Delete any pod that still mounts one, then: $again"
@@ -242,9 +266,6 @@ end_restore() {
   if [ "$environment" = recovery ]; then
     state='the Job restore continues in the cluster'
     await_environment
-    # Only this command is sure to have deleted the claims.
-    [[ $job_line != *'restored already'* || -n $(parameter restoreRequest) ]] ||
-      die "the Job has found an earlier restore, and has restored nothing. To keep the present data: $(printed switch "$(usual_environment)")"
     editing=("${recovery_files[@]}")
     set_parameter restoreDone "$(date -u +%FT%TZ)"
     commit_switch "$(usual_environment)"

@@ -5,7 +5,7 @@
 # The parameter restoreUnfinished marks a cluster that was stopped during a restore. It would start without its data.
 
 switch() { # ENVIRONMENT
-  local to=${1:-} old_claims=''
+  local to=${1:-}
   [[ $to =~ ^(automatic|rolling|partitioned|stopped|recovery)$ ]] ||
     die "no environment '$to': switch takes one of: automatic rolling partitioned stopped recovery"
   service=store
@@ -18,8 +18,7 @@ switch() { # ENVIRONMENT
   elif [[ $to =~ ^(rolling|partitioned)$ ]] && ! uses rolling; then
     refuse_rejected_revision "$to"
   fi
-  [[ $to != recovery || $environment == recovery || -n $(parameter restoreUnfinished) ]] || old_claims=$(data_claims) || true
-  [[ ${UNCHECKED:-} == 1 || $to == "$environment" ]] || guard_switch "$to" "$old_claims"
+  [[ ${UNCHECKED:-} == 1 || $to == "$environment" ]] || guard_switch "$to"
 
   editing=("${recovery_files[@]}")
   if [[ $environment:$to == recovery:stopped ]]; then
@@ -31,8 +30,6 @@ switch() { # ENVIRONMENT
   again="$(printed switch "$to")$repeated, which only waits"
   can_wait || return 0
   await_environment
-  [[ -z $old_claims || ${job_line:-} != *'restored already'* ]] ||
-    die "nothing was restored, since the cluster has started on its old claims. To replace its data: $(printed switch "$(usual_environment)") && $(printed restore)"
   say "done: the environment is $to"
 }
 
@@ -71,8 +68,8 @@ commit_edits() { # SUBJECT BODY STEP
 
 # Guards
 
-guard_switch() { # ENVIRONMENT OLD-CLAIMS
-  local anyway
+guard_switch() { # ENVIRONMENT
+  local anyway claims
   anyway="UNCHECKED=1 $(printed switch "$1")"
   if ! can_see_jobs; then
     [[ $environment != recovery || $1 == stopped ]] && return 0
@@ -85,7 +82,8 @@ guard_switch() { # ENVIRONMENT OLD-CLAIMS
     recovery:stopped) ;; # no backup succeeds during a restore
     *:stopped) await_running_backups ;;
     stopped:recovery)
-      [[ -z $2 || -z $(parameter restoreFrom) ]] ||
+      claims=$(data_claims) || claims='' # the Job still refuses old data
+      [[ -z $claims || -z $(parameter restoreFrom) || -n $(parameter restoreUnfinished) ]] ||
         die "the old claims still exist, so nothing would be restored; nothing was changed. This deletes their data:
   $(claim_deletion)
 If they have no keys: $anyway"
@@ -209,6 +207,10 @@ await_environment() {
       await_job restore restore || die "the restore has failed: $job_line. Fix the cause, and run the Job again:
   $(printed restore)
 To restore another backup, stop the cluster first: $(printed switch stopped)"
+      [[ $job_line != *'restored already'* ]] ||
+        die "this Job has restored nothing, since the claims have a finished restore. Check the data. To keep it:
+  $(printed switch "$(usual_environment)")
+To replace it, then run: $(printed restore)"
       ;;
     *) await_servers ;;
   esac

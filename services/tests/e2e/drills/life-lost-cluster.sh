@@ -43,7 +43,7 @@ for round in 1 2; do
   echo "lost-$round" >> "$work/logged"
   all_stages_are_there
   reads "$(service_url)" life/nightly saved
-  end=$(grep -o -m 1 'the state of [^,]*' "$work/said")
+  end=$(grep -o -m 1 'verified; the state of [^,]*' "$work/said")
   seen "rebuilt in $(ms_since "$began"), with the writes until $((lost_at - $(date -d "${end##* }" +%s))) s before the loss"
 done
 k label namespace "$namespace" pod-security.kubernetes.io/enforce=restricted > /dev/null

@@ -7,6 +7,7 @@ on_test_cluster || return 0
 withdraw_bad_tag
 obstacles_up
 rollout backup
+rollout_refuses 'the archive gave no backup' restore 2001-01-01T00:00:00Z --yes
 
 before=$(head_commit)$(store_uids)
 rollout_refuses 'no terminal to ask' restore
@@ -20,9 +21,13 @@ set_quota 7Gi
 
 # Only the backup that runs during step 1 has these keys.
 write_saved_keys
+set_quota 3Gi # delays that backup
 kn create job last-minute --from=cronjob/backup > /dev/null
-rollout switch stopped
+rollout switch stopped > "$work/stop" &
+stop=$!
+eventually 60 "step 1 waits for the backup" grep 'waiting for the backup last-minute' "$work/stop"
 set_quota 5600Mi
+wait $stop || die "$(cat "$work/stop")"
 rollout_refuses 'delete no claim. Raise the quota' verify-backup
 set_quota 7Gi
 steps=$(rollout verify-backup) || die "$steps"
@@ -31,7 +36,10 @@ as_printed "$steps" 'delete pvc'
 
 # The quota shrinks after its check, so a pod is refused. Steps 4 and 5 are pasted together.
 set_quota 3Gi
-WAIT=25 rollout_refuses 'exceeded quota' switch recovery
+WAIT=0 rollout switch recovery
+is_restoring() { [[ $(kn get job restore -o yaml) != *--verify* && $(set_field '{.spec.replicas}') != 0 ]]; }
+eventually 120 "Argo CD has begun the restore" is_restoring
+WAIT=10 rollout_refuses 'exceeded quota' switch recovery
 rollout_refuses 'has not completed' switch automatic
 job=$(kn get job restore -o 'jsonpath={.metadata.uid}')
 rollout_refuses 'another restore has begun' restore ashlar-other.backup --yes
