@@ -210,6 +210,8 @@ select_objects() { # KIND NAME
 . "$bin/backups.sh"
 # shellcheck source=bin/restore.sh
 . "$bin/restore.sh"
+# shellcheck source=bin/install.sh
+. "$bin/install.sh"
 
 overlay_command() { # COMMAND [ARGUMENT...]
   [[ $# == 1 || $1 != backup* ]] || die "$1 takes no arguments; nothing was changed"
@@ -220,6 +222,6 @@ overlay_command() { # COMMAND [ARGUMENT...]
     backups) list_backups ;;
     restore) restore_cluster "${@:2}" ;;
     verify-backup) verify_backup ;;
-    *) die "there is no command $1" ;;
+    install) install_cluster "${@:2}" ;;
   esac
 }

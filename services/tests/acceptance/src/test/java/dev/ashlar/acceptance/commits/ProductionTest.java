@@ -31,20 +31,20 @@ class ProductionTest {
     }
 
     @Test
-    void theGuideInstallsFromAnotherRepositoryInEightCommands() throws Exception {
+    void theGuideInstallsFromAnotherRepositoryInThreeCommands() throws Exception {
         String guide = Files.readString(Programs.ROOT.resolve("docs/operations/install.md"));
         List<String> commands = guide.substring(guide.indexOf("    NATIVE=1 $ASHLAR/"))
                 .lines()
                 .takeWhile(line -> !line.isEmpty())
                 .toList();
         assertThat(guide).containsSubsequence("make images NATIVE=1", commands.getFirst());
-        assertThat(commands).hasSizeLessThanOrEqualTo(8).last().asString().contains("curl");
+        assertThat(commands).hasSize(3).last().asString().contains("rollout install");
 
         user.run("""
                 git checkout -q v1 && git init -q -b trunk ../mine && ASHLAR=$PWD && cd ../mine
                 export BASE_URL=file://${PWD%/*}/origin.git
                 git remote add origin git@git.example:me/mine.git
-                """ + commands.getFirst());
+                """ + commands.getFirst().replace(" --copy-base", ""));
 
         assertThat(user.file("../mine/ashlar/kustomization.yaml"))
                 .content()
@@ -56,7 +56,7 @@ class ProductionTest {
         assertThat(variables(cluster.only(STORES)))
                 .containsEntry("ASHLAR_AUTH", "on")
                 .containsEntry("ASHLAR_VERSION", "registry.example/you/ashlar/store:" + Programs.VERSION)
-                .containsKey("ASHLAR_ETCD_PORT")
+                .containsKeys("ASHLAR_ETCD_PORT", "ASHLAR_TLS_DIR")
                 .doesNotContainKey("ASHLAR_LOG_RESERVE");
         assertThat(user.render("../mine/ashlar/bootstrap").only("Application").at("/spec/source"))
                 .map(JsonNode::asText)

@@ -49,9 +49,11 @@ class RestoreGuardsTest {
 
     @Test
     void aStopDoesNotKillARunningBackup() throws Exception {
-        assertThat(refused("BACKUP='nightly|backup|' bin/rollout switch stopped")).contains("nightly is running");
+        assertThat(refused("BACKUP='nightly|backup|' bin/rollout switch stopped"))
+                .contains("nightly is running");
 
-        assertThat(run("BACKUP='nightly|backup|Complete' bin/rollout switch stopped")).contains("pushed");
+        assertThat(run("BACKUP='nightly|backup|Complete' bin/rollout switch stopped"))
+                .contains("pushed");
     }
 
     @Test
@@ -68,7 +70,10 @@ class RestoreGuardsTest {
         run("bin/rollout switch recovery");
 
         for (String job : new String[] {
-            "JOB=", "JOB=Failed", "JOB=Complete ARGS='restore /backup/a.backup --verify'", "JOB=Complete ARGS='restore /backup'"
+            "JOB=",
+            "JOB=Failed",
+            "JOB=Complete ARGS='restore /backup/a.backup --verify'",
+            "JOB=Complete ARGS='restore /backup'"
         }) {
             assertThat(refused(job + " bin/rollout switch automatic")).contains("has not completed");
         }
@@ -110,7 +115,8 @@ class RestoreGuardsTest {
     @ParameterizedTest
     @ValueSource(strings = {"mawk", "original-awk"})
     void theQuotaMustHaveRoomForTheJobAndTheMissingStore(String awk) throws Exception {
-        String quotas = "limit a limits.memory 5Gi 3840Mi,limit b cpu 650m 0.5,limit c count/pods 6 5,limit d memory 3G 2Gi";
+        String quotas =
+                "limit a limits.memory 5Gi 3840Mi,limit b cpu 650m 0.5,limit c count/pods 6 5,limit d memory 3G 2Gi";
 
         String refusal = refused("PATH='%s' WAIT=1 QUOTA='%s' bin/rollout restore --yes"
                 .formatted(Programs.pathWithAwk(directory, awk), quotas));

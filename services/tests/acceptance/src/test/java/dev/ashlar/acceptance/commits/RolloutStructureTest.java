@@ -38,9 +38,8 @@ class RolloutStructureTest {
     private static final List<String> LISTED_VARIABLES = find("\\$([a-z_]+)", CONTRACT);
 
     /** The script itself, and what it sources whatever the kind. */
-    private static final List<String> SHARED = Stream.concat(
-                    Stream.of("rollout"), find(SOURCED, ROLLOUT).stream())
-            .toList();
+    private static final List<String> SHARED =
+            Stream.concat(Stream.of("rollout"), find(SOURCED, ROLLOUT).stream()).toList();
 
     @Test
     void exactlyOneKindIsLoaded() {
