@@ -213,16 +213,21 @@ release_is_reverted() { # TAG REASON-PATTERN
   seen "all stores on $old again $(ms_since "$began") after the command. $reason"
 }
 
-# Builds the images of an earlier commit in $work/release-COMMIT, with that commit as their tag.
-release_images() { # COMMIT
+# Builds the images of an earlier commit in $work/release-COMMIT, with that commit as their tag. IMAGES=ready takes
+# native ones that the test cluster's registry has.
+release_images() { # COMMIT [NATIVE]
   local built source=$work/release-$1
-  built=$(bin/build-release "$1")
+  if [[ -n ${2:-} && ${IMAGES:-} == ready ]] && has_image store "$1" && has_image coordinator "$1"; then return; fi
+  built=$(bin/build-release "$1" ${2:+--native})
   # In a copy, because the build of the images replaces the jars that other tests start.
   [ -d "$source" ] || cp -a "$built" "$source"
   MAVEN_OPTS="-Dmaven.compiler.useIncrementalCompilation=false ${MAVEN_OPTS:-}" \
-    make -s -C "$source" images REGISTRY="${PUSH_REGISTRY:-$REGISTRY}" PLAIN_HTTP="${PLAIN_HTTP:-false}" TAG="$1" NATIVE= \
-    ${BASE_JVM_IMAGE:+BASE_JVM_IMAGE="$BASE_JVM_IMAGE"} > "$work/released" 2>&1 || die "no images of $1: $(tail -3 "$work/released")"
+    make -s -C "$source" images REGISTRY="${PUSH_REGISTRY:-$REGISTRY}" PLAIN_HTTP="${PLAIN_HTTP:-false}" TAG="$1" NATIVE="${2:-}" \
+    ${BASE_JVM_IMAGE:+BASE_JVM_IMAGE="$BASE_JVM_IMAGE"} ${BASE_NATIVE_IMAGE:+BASE_NATIVE_IMAGE="$BASE_NATIVE_IMAGE"} \
+    > "$work/released" 2>&1 || die "no images of $1: $(tail -3 "$work/released")"
 }
+
+has_image() { [[ $(curl -fs -m 10 "http://$REGISTRY/v2/ashlar/$1/tags/list") == *"\"$2\""* ]]; } # SERVICE TAG
 
 # Builds those images. The deployed repository gets a commit with the manifests of that release, and then the parameters,
 # not yet committed.

@@ -27,16 +27,17 @@ set_version() { kustomize_edit set image "ashlar/$1=$REGISTRY/ashlar/$1:$2"; }
 current_version() { sed -n "\|^- name: ashlar/$1\$|,/newTag/s|^  newTag: ||p" "$(overlay_file kustomization.yaml)" | tr -d "\"'"; }
 move_to() { rollout switch "${1/production/automatic}"; } # NAME: of an overlay, whose component this folder takes
 
-# Publishes the manifests of this checkout as the remote base.
-publish_base() {
-  local url source=$work/base
+# Publishes the manifests of a checkout as the remote base.
+publish_base() { # CHECKOUT VERSION
+  local url source
+  source=$(mktemp -d "$work/base.XXXXXX")
   "$TEST_TOOLS/argocd/argocd" repo-create ashlar > /dev/null
   url=$("$TEST_TOOLS/argocd/argocd" repo-url ashlar)
-  BASE_URL=http://git.test/ashlar.git BASE_REF=v$built_version
+  BASE_URL=http://git.test/ashlar.git BASE_REF=v$2
   new_repository "$source" "$url"
-  cp -r gitops "$source/"
+  cp -r "$1/gitops" "$source/"
   git -C "$source" add -A
-  git -C "$source" commit -q -m "Ashlar $built_version"
+  git -C "$source" commit -q --allow-empty -m "Ashlar $2"
   git -C "$source" push -q --force origin HEAD:main "HEAD:refs/tags/$BASE_REF"
   # Only Argo CD knows the host git.test, and kubectl reads the base too.
   export GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=url.$url.insteadOf GIT_CONFIG_VALUE_0=$BASE_URL
@@ -57,24 +58,71 @@ write_overlay() {
 }
 
 deploy_up() {
-  local -x NAMESPACE=$namespace
-  [ -z "$own_argocd" ] || publish_base
   [ -z "$own_cluster" ] || k label nodes --all topology.kubernetes.io/zone- > /dev/null
   new_repository "$(deployed)" "$GIT_PUSH_URL"
-  write_overlay
+  [ -n "${uninstalled:-}" ] || install_overlay "$repository" "$built_version"
+}
+
+# Installs by the single steps, which every release has. The drill life-install runs `rollout install`.
+install_overlay() { # CHECKOUT VERSION
+  local -x NAMESPACE=$namespace
+  [ -z "$own_argocd" ] || publish_base "$1" "$2"
+  repository=$1 built_version=$2 write_overlay
   prepare_automatic
+  [ "$1" = "$repository" ] || ka patch configmap argocd-cm --patch-file "$1/gitops/argocd/health.yaml" > /dev/null
   push "Install Ashlar"
   k get namespace "$namespace" > /dev/null 2>&1 || k create namespace "$namespace" > /dev/null
   k label namespace "$namespace" --overwrite pod-security.kubernetes.io/enforce=restricted > /dev/null
   deploy_began=$(now_ms)
   k apply --server-side -k "$(overlay_file bootstrap)" > /dev/null
-  gitops/components/auth/make-tokens "$work/auth" admin:admin 2> "$work/tokens" | sh > /dev/null
-  gitops/components/tls/make-certificates "$work/tls" 2> /dev/null | sh > /dev/null
+  "$1/gitops/components/auth/make-tokens" "$work/auth" admin:admin 2> "$work/tokens" | sh > /dev/null
+  "$1/gitops/components/tls/make-certificates" "$work/tls" 2> /dev/null | sh > /dev/null
   s3_secret
   admin_token=$(sed -n 's/^admin: //p' "$work/tokens")
-  client_up
-  feed_client 'cat > /tmp/ca.crt' < "$work/tls/ca.crt"
-  printf '%s\n' "header = \"Authorization: Bearer $admin_token\"" 'cacert = /tmp/ca.crt' | feed_client 'cat > /tmp/curlrc'
+  uninstalled=''
+  connect_client "$work/tls/ca.crt"
   eventually 600 "the stores are ready" kn rollout status statefulset/store --timeout=60s
   in_client "curl -fsS -K /tmp/curlrc --retry 5 --retry-connrefused $(service_url)/v1/kv" > /dev/null || die "the first read fails"
+}
+
+connect_client() { # CA-FILE
+  client_up
+  feed_client 'cat > /tmp/ca.crt' < "$1"
+  printf '%s\n' "header = \"Authorization: Bearer $admin_token\"" 'cacert = /tmp/ca.crt' | feed_client 'cat > /tmp/curlrc'
+}
+
+remove_cluster() {
+  ka delete "applications.argoproj.io/$namespace" "appprojects.argoproj.io/$namespace" > /dev/null
+  kn delete deployments,jobs --all > /dev/null
+  delete_namespace
+}
+
+# For drills that install Ashlar themselves: removes the cluster, its folder, its secrets and its bucket.
+uninstall() {
+  [ -z "${uninstalled:-}" ] || return 0
+  remove_cluster
+  rm -rf "$(overlay_file '')" "$work"/{auth,tls,logged}
+  push "Remove the cluster"
+  [ -z "$s3_server" ] || s3_down
+  uninstalled=1
+}
+
+guide_commands() { sed -n 's/ *# .*//; s/^    \+//p' "$1" | grep -E -- "$2" || die "$1 has no command with '$2'"; } # PAGE PATTERN
+
+# Runs commands in the user's repository, with a home folder of their own. With a REPLY, they have a terminal.
+as_operator() { # COMMANDS [REPLY]
+  local shell=(bash -ec "${1:?no command}")
+  [ $# = 1 ] || shell=(script -qec "$1" /dev/null)
+  kubectl_as_program
+  mkdir -p "$work/home"
+  (cd "$(deployed)" && env -u ENVIRONMENT -u KUBECTL -u BASE_REF HOME="$work/home" PATH="$work/operator:$PATH" SHELL="$BASH" \
+    ASHLAR="$repository" REPO_URL="$GIT_URL" "${shell[@]}" <<< "${2:-}") 2>&1 | sed -u 's/\r//g' | tee "$work/said" || die "'$1' has failed"
+}
+has_said() { grep -qE -- "$1" "$work/said" || die "'$1' is missing in the output above"; } # PATTERN
+
+secret_versions() { kn get secrets -o 'jsonpath={.items[*].metadata.resourceVersion}' | not_empty Secrets; }
+has_current_health_check() {
+  local result
+  result=$(ka patch configmap argocd-cm --patch-file gitops/argocd/health.yaml --dry-run=server -o 'jsonpath={.data}') || die "cannot read argocd-cm"
+  [ "$result" = "$(ka get configmap argocd-cm -o 'jsonpath={.data}')" ]
 }

@@ -136,7 +136,8 @@ final class BackupJob {
                 }
             }
             if (isBeforeRestore) {
-                throw new IOException(directory + " is full, and nothing is deleted before a restore: use a larger volume");
+                throw new IOException(
+                        directory + " is full, and nothing is deleted before a restore: use a larger volume");
             }
             if (backups().size() < 2) {
                 throw new IOException(

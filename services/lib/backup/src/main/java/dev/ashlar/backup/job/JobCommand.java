@@ -45,7 +45,8 @@ public final class JobCommand {
         // Options are no variables: an older image must fail, and must not report a restore as a verification.
         String option = args.length == 3 ? args[2] : "";
         if (!args[0].equals(COMMAND_OF_OPTION.get(option)) && args.length != (args[0].equals(ARCHIVE) ? 1 : 2)) {
-            System.err.println("usage: backup DIRECTORY [--before-restore], restore PATH [--verify | --list], or archive");
+            System.err.println(
+                    "usage: backup DIRECTORY [--before-restore], restore PATH [--verify | --list], or archive");
             return EXIT_USAGE;
         }
         NameCache.keepLastAddresses();

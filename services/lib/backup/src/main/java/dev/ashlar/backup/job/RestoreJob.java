@@ -73,7 +73,8 @@ final class RestoreJob {
     }
 
     static int list(Path directory, Map<String, String> environment) {
-        return exitCode(() -> BackupTable.of(directory, new JobSettings(environment)).forEach(System.out::println));
+        return exitCode(
+                () -> BackupTable.of(directory, new JobSettings(environment)).forEach(System.out::println));
     }
 
     private static int exitCode(Task task) {
