@@ -726,6 +726,8 @@ components:
           type: array
           items:
             type: string
+        backup:
+          $ref: "#/components/schemas/BackupStatus"
     ShardInfo:
       type: object
       required:
@@ -879,6 +881,15 @@ components:
           type: array
           items:
             type: string
+    BackupStatus:
+      type: object
+      properties:
+        scheduled_since_ms:
+          type: integer
+          format: int64
+        last_success_ms:
+          type: integer
+          format: int64
     ClusterSummary:
       type: object
       properties:

@@ -1,4 +1,4 @@
-# Argo CD's health check for automatic rollouts. An administrator of Argo CD applies it once:
+# Argo CD's health check for Ashlar: docs/operations/health.md. An administrator of Argo CD applies it:
 #   kubectl -n argocd patch configmap argocd-cm --patch-file gitops/argocd/health.yaml
 # A script replaces the built-in check of all StatefulSets, so `builtin` repeats that check for the others.
 data:
@@ -46,6 +46,16 @@ data:
 
     if (status.observedGeneration or 0) == 0 or (obj.metadata.generation or 0) > status.observedGeneration then
       return progressing("Waiting for statefulset spec update to be observed...")
+    end
+    -- The coordinators' StatefulSet has the health of the cluster. It is void once its writer's revision is replaced,
+    -- since an older version would never update it.
+    local writer = rollout("health-revision")
+    if replicas ~= 0 and writer ~= "" and (writer == status.currentRevision or writer == status.updateRevision) then
+      if tonumber(rollout("health-generation")) ~= obj.metadata.generation then
+        return progressing("Waiting for the leading coordinator to report the cluster's health")
+      end
+      if rollout("health") == "degraded" then return {status = "Degraded", message = rollout("health-message")} end
+      if rollout("health") ~= "healthy" then return progressing(rollout("health-message")) end
     end
     if annotations["ashlar.dev/rollout"] ~= "automatic" or replicas == 0 then return withDisks() end
     if rollout("revision") ~= status.updateRevision or

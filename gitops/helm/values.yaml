@@ -40,7 +40,7 @@ store:
 
 # The same values as for the stores.
 coordinator:
-  # One, three or five. It cannot change later.
+  # One, three or five. Coordinators can be added, but not removed.
   replicas: 3
   storage: 1Gi
   tag:
@@ -70,7 +70,8 @@ pods:
 
 rollout:
   # The leading coordinator judges each change of the stores on a canary, and takes a bad one back
-  # (docs/operations/automatic.md). `helm --wait` returns before the verdict.
+  # (docs/operations/automatic.md). `helm --wait` returns before the verdict. It also reports the cluster's health to
+  # Argo CD, and the last backup to `ashlar status` (docs/operations/health.md).
   automatic: false
   # How long the updated pods are judged before each further pod.
   soak: 60s

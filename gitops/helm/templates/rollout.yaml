@@ -27,13 +27,25 @@ rules:
       {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: health
+  namespace: {{ quote .Release.Namespace }}
+rules:
+  - {apiGroups: [apps], resources: [statefulsets], resourceNames: [coordinator], verbs: [get, patch]}
+  - {apiGroups: [batch], resources: [cronjobs], resourceNames: [backup], verbs: [get]}
+  - {apiGroups: [batch], resources: [jobs], verbs: [list]}
+{{- range list "rollout" "health" }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: rollout
-  namespace: {{ quote .Release.Namespace }}
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: rollout}
+  name: {{ . }}
+  namespace: {{ quote $.Release.Namespace }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ . }}}
 subjects:
-  - {kind: ServiceAccount, name: coordinator, namespace: {{ quote .Release.Namespace }}}
+  - {kind: ServiceAccount, name: coordinator, namespace: {{ quote $.Release.Namespace }}}
+{{- end }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

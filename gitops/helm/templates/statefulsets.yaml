@@ -26,7 +26,10 @@
 {{- $_ := set $env "ASHLAR_EXPECT" ($values.replicas | default 3) }}
 {{- $_ := set $env "ASHLAR_EXPECT_STORES" (min 3 ($.Values.store.replicas | default 3)) }}
 {{- $_ := set $env "ASHLAR_STOP_TIMEOUT_MS" "540000" }}
-{{- if $automatic }}{{ $_ := set $env "ASHLAR_AUTOMATIC_ROLLOUT" "true" }}{{ end }}
+{{- if $automatic }}
+{{- $_ := set $env "ASHLAR_AUTOMATIC_ROLLOUT" "true" }}
+{{- $_ := set $env "POD_REVISION" (dict "valueFrom" (dict "fieldRef" (dict "fieldPath" "metadata.labels['controller-revision-hash']"))) }}
+{{- end }}
 {{- end }}
 
 {{- /* Volumes by name; each is mounted at /etc/ashlar/NAME. */}}

@@ -21,6 +21,7 @@ configMapGenerator:
       annotations: {config.kubernetes.io/local-config: 'true'}
 components:
   - ../../components/automatic/controller
+  - ../../components/automatic/health
   - ../../components/automatic/metrics
   - ../../components/backup
   - ../../components/backup/continuous

@@ -45,6 +45,7 @@ import dev.ashlar.coordinator.bootstrap.Peers;
 import dev.ashlar.coordinator.bootstrap.Rejoin;
 import dev.ashlar.coordinator.control.Control;
 import dev.ashlar.coordinator.group.ClusterGroup;
+import dev.ashlar.coordinator.rollout.ConditionLoop;
 import dev.ashlar.coordinator.rollout.RolloutLoop;
 import dev.ashlar.coordinator.state.Intent;
 import dev.ashlar.coordinator.state.Presence;
@@ -101,6 +102,7 @@ public class CoordinatorNode {
     private volatile Peers peers;
     private volatile Running running;
     private volatile Optional<RolloutLoop> rollouts = Optional.empty();
+    private volatile Optional<ConditionLoop> conditions = Optional.empty();
     private volatile int exitCode;
     private volatile String waitingFor = "starting";
     private volatile RunMarker marker;
@@ -163,6 +165,7 @@ public class CoordinatorNode {
     public void stop() {
         stopAnswer = GateAnswer.of(List.of());
         rollouts.ifPresent(RolloutLoop::stop);
+        conditions.ifPresent(ConditionLoop::stop);
         loop.shutdown();
         try {
             if (!loop.awaitTermination(STOP_WAIT_MS, TimeUnit.MILLISECONDS)) {
@@ -203,6 +206,11 @@ public class CoordinatorNode {
     /** The automatic rollout; empty unless this coordinator runs it. */
     public Optional<RolloutLoop.Report> rollout() {
         return rollouts.flatMap(RolloutLoop::report);
+    }
+
+    /** The reports to and from Kubernetes; empty unless the manifests provide for them. */
+    public Optional<ConditionLoop> conditions() {
+        return conditions;
     }
 
     public String name() {
@@ -400,6 +408,7 @@ public class CoordinatorNode {
                             running.control(),
                             running.formation().clusterId(),
                             config.awaitRestore()));
+                    conditions = ConditionLoop.start(vertx, access, json, running.control(), running.group());
                 }
             } catch (StateDamagedException damaged) {
                 exitToRejoin(damaged.getMessage());

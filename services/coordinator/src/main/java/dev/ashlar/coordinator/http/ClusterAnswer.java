@@ -11,6 +11,7 @@ import dev.ashlar.access.Access;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.ArchiveStatus;
+import dev.ashlar.common.cluster.BackupStatus;
 import dev.ashlar.common.cluster.ClusterSummary;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
@@ -23,6 +24,7 @@ import dev.ashlar.common.cluster.Timeline;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
 import dev.ashlar.coordinator.boot.GroupHealth;
 import dev.ashlar.coordinator.membership.StoreSeen;
+import dev.ashlar.coordinator.rollout.ConditionLoop;
 import dev.ashlar.coordinator.rollout.RolloutLoop;
 import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.view.ClusterViews;
@@ -67,6 +69,10 @@ public class ClusterAnswer {
                         .withVoters(coordinators, group.unhealthy(), group.alarms())
                 : follower(running);
         Optional<String> rollout = node.rollout().map(RolloutLoop.Report::text);
+        List<String> warnings = new ArrayList<>();
+        node.conditions().map(ConditionLoop::warnings).ifPresent(warnings::addAll);
+        node.quorumRisks().stream().map(QuorumRisk::warning).forEach(warnings::add);
+        warnings.addAll(refusedPeers(phases));
         return new ClusterView(
                 state.meta().clusterId(),
                 node.name(),
@@ -83,8 +89,8 @@ public class ClusterAnswer {
                         ? Summaries.of(state, stores, coordinators, health, phases, rollout)
                         : ClusterSummary.NONE,
                 ClusterViews.archive(phases.observed(), phases.nowMs()).orElse(ArchiveStatus.NONE),
-                Stream.concat(node.quorumRisks().stream().map(QuorumRisk::warning), refusedPeers(phases).stream())
-                        .toList());
+                warnings,
+                node.conditions().map(ConditionLoop::backup).orElse(BackupStatus.NONE));
     }
 
     /** The peers that running stores and coordinators refuse. Several of them report the same line. */

@@ -6,6 +6,7 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.AdminAnswer;
 import dev.ashlar.common.cluster.ArchiveStatus;
+import dev.ashlar.common.cluster.BackupStatus;
 import dev.ashlar.common.cluster.BootstrapStatus;
 import dev.ashlar.common.cluster.ClusterSummary;
 import dev.ashlar.common.cluster.ClusterView;
@@ -88,6 +89,7 @@ import dev.ashlar.coordinator.state.StoreRecord;
             MemberProgress.class,
             RolloutTarget.class,
             ArchiveStatus.class,
+            BackupStatus.class,
             Settings.class,
             ShardFormat.class,
             ShardInfo.class,

@@ -13,8 +13,12 @@ import io.vertx.core.http.HttpMethod;
 import dev.ashlar.access.HttpAnswer;
 import dev.ashlar.node.kubernetes.KubernetesApi;
 
-/** The Kubernetes objects of this namespace as JSON, with the API server's refusals as exceptions. */
-record Resources(KubernetesApi api, ObjectMapper json) {
+/**
+ * The Kubernetes objects of this namespace as JSON, with the API server's refusals as exceptions.
+ *
+ * @param role the Role that should permit the requests
+ */
+record Resources(KubernetesApi api, ObjectMapper json, String role) {
     static final String MANAGER = "ashlar-rollout";
 
     private static final int MESSAGE_CHARS_MAX = 300;
@@ -49,8 +53,8 @@ record Resources(KubernetesApi api, ObjectMapper json) {
     static final class Forbidden extends Refused {
         private static final long serialVersionUID = 1;
 
-        Forbidden(String request, String reason) {
-            super("the API server forbids " + request + "; check the Role rollout", reason);
+        Forbidden(String request, String role, String reason) {
+            super("the API server forbids " + request + "; check the Role " + role, reason);
         }
     }
 
@@ -69,6 +73,18 @@ record Resources(KubernetesApi api, ObjectMapper json) {
         return send(HttpMethod.PATCH, path + "?fieldManager=" + MANAGER, patch);
     }
 
+    /** Sets annotations, and removes those with an empty value. Sends nothing if the object has them already. */
+    JsonNode annotate(String path, JsonNode read, Map<String, String> wanted) throws IOException, InterruptedException {
+        Map<String, String> present = annotations(read);
+        ObjectNode patch = json.createObjectNode();
+        wanted.forEach((name, value) -> {
+            if (!value.equals(present.getOrDefault(name, ""))) {
+                patch.withObject("/metadata/annotations").put(name, value.isEmpty() ? null : value);
+            }
+        });
+        return patch.isEmpty() ? read : patch(path, read, patch);
+    }
+
     void apply(String path, JsonNode object) throws IOException, InterruptedException {
         body(api.apply(path, MANAGER, json.writeValueAsString(object)), "PATCH " + path);
     }
@@ -77,7 +93,7 @@ record Resources(KubernetesApi api, ObjectMapper json) {
         return switch (response.status()) {
             case 200, 201, 202 -> json.readTree(response.body().getBytes());
             case 404, 409 -> throw new Conflict(request);
-            case 403 -> throw new Forbidden(request, message(response));
+            case 403 -> throw new Forbidden(request, role, message(response));
             case 400, 422 -> throw new Refused(describe(response, request), message(response));
             default -> throw new IOException(describe(response, request));
         };
@@ -98,6 +114,10 @@ record Resources(KubernetesApi api, ObjectMapper json) {
 
     String setPath(String name) throws IOException {
         return "/apis/apps/v1/namespaces/" + api.namespace() + "/statefulsets/" + name;
+    }
+
+    String batchPath(String resource) throws IOException {
+        return "/apis/batch/v1/namespaces/" + api.namespace() + "/" + resource;
     }
 
     String corePath(String resource) throws IOException {

@@ -107,7 +107,7 @@ public final class RolloutLoop {
     private void runUntilFailure() throws InterruptedException {
         Map<String, String> environment = System.getenv();
         try (KubernetesApi api = new KubernetesApi(vertx, environment, KubernetesApi.account(environment))) {
-            Resources resources = new Resources(api, json);
+            Resources resources = new Resources(api, json, "rollout");
             StatefulSets kubernetes = new StatefulSets(resources);
             RolloutRecord record = new RolloutRecord(resources);
             Disks disks = new Disks(resources);

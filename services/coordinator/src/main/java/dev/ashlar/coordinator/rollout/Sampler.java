@@ -150,7 +150,7 @@ final class Sampler {
                 .map(address -> target(address, pod));
     }
 
-    private static ProbeTarget target(String address, Pod pod) {
+    static ProbeTarget target(String address, Pod pod) {
         int colon = address.lastIndexOf(':');
         return new ProbeTarget(
                 address.substring(0, colon),

@@ -85,11 +85,16 @@ final class StatefulSets {
     }
 
     /** Reads the pods by name, since a Role cannot restrict a list to them. */
-    StoreSet withPods(JsonNode set, long nowS) throws IOException, InterruptedException {
+    List<Pod> pods(JsonNode set, long nowS) throws IOException, InterruptedException {
         List<Pod> pods = new ArrayList<>();
         for (int ordinal = 0; ordinal < set.at("/spec/replicas").asInt(); ordinal++) {
             pods.add(read(ordinal, set, nowS).orElse(Pod.missing(ordinal)));
         }
+        return pods;
+    }
+
+    StoreSet withPods(JsonNode set, long nowS) throws IOException, InterruptedException {
+        List<Pod> pods = pods(set, nowS);
         if (!pods.stream().allMatch(Pod::exists)) {
             List<String> refusals = refusals(set, nowS);
             pods.replaceAll(pod -> pod.exists() ? pod : Pod.missing(pod.ordinal(), refusalOf(pod, refusals)));
@@ -208,16 +213,8 @@ final class StatefulSets {
         return others.size() == set.at("/metadata/managedFields").size() ? set : patch(set, patch);
     }
 
-    /** Sets annotations, and removes those with an empty value. Sends nothing if the StatefulSet has them already. */
     JsonNode annotate(JsonNode set, Map<String, String> wanted) throws IOException, InterruptedException {
-        Map<String, String> present = Resources.annotations(set);
-        ObjectNode patch = json.createObjectNode();
-        wanted.forEach((name, value) -> {
-            if (!value.equals(present.getOrDefault(name, ""))) {
-                patch.withObject("/metadata/annotations").put(name, value.isEmpty() ? null : value);
-            }
-        });
-        return patch.isEmpty() ? set : patch(set, patch);
+        return resources.annotate(resources.setPath("store"), set, wanted);
     }
 
     private JsonNode patch(JsonNode set, ObjectNode patch) throws IOException, InterruptedException {

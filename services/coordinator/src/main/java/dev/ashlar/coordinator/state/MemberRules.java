@@ -6,7 +6,7 @@ import java.util.Optional;
 import dev.ashlar.common.StoreId;
 
 /** Rules for changes of a shard's members, and for stores that leave the state. Pure, part of {@link Transition}. */
-final class MemberRules {
+public final class MemberRules {
     private MemberRules() {}
 
     /** Why a change may not start; empty when it may. */
@@ -69,7 +69,7 @@ final class MemberRules {
     }
 
     /** Number of stores that must remain so that no shard gets fewer replicas than it was placed with, or has. */
-    static int replicasNeeded(ClusterState state) {
+    public static int replicasNeeded(ClusterState state) {
         return Math.max(
                 state.settings().replicasPerShard(),
                 state.shards().values().stream()

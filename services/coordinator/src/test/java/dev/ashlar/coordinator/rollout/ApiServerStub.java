@@ -50,7 +50,7 @@ final class ApiServerStub implements AutoCloseable {
                 .get();
         Map<String, String> environment =
                 Map.of("KUBERNETES_SERVICE_HOST", host, "KUBERNETES_SERVICE_PORT", "" + server.actualPort());
-        resources = new Resources(new KubernetesApi(vertx, environment, account), new ObjectMapper());
+        resources = new Resources(new KubernetesApi(vertx, environment, account), new ObjectMapper(), "rollout");
     }
 
     @Override

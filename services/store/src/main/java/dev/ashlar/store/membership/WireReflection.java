@@ -5,6 +5,7 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
 
 import dev.ashlar.common.cluster.AdminAnswer;
 import dev.ashlar.common.cluster.ArchiveStatus;
+import dev.ashlar.common.cluster.BackupStatus;
 import dev.ashlar.common.cluster.ClusterSummary;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
@@ -53,6 +54,7 @@ import dev.ashlar.common.cluster.Timeline;
             MemberProgress.class,
             RolloutTarget.class,
             ArchiveStatus.class,
+            BackupStatus.class,
             ShardFormat.class,
             ShardInfo.class,
             StopRequest.class,

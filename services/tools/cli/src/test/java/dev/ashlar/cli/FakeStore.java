@@ -56,6 +56,11 @@ final class FakeStore implements Closeable {
         return this;
     }
 
+    /** Closes the connection without a response. */
+    FakeStore hangsUp() {
+        return answers(0, "");
+    }
+
     /** Serves a web page at every path, as an ingress or a login page does. */
     FakeStore servesPage() {
         isAshlar = false;
@@ -83,6 +88,10 @@ final class FakeStore implements Closeable {
                 body));
         // The last answer stays.
         Canned canned = answers.size() > 1 ? answers.removeFirst() : answers.getFirst();
+        if (canned.status() == 0) {
+            exchange.close();
+            return;
+        }
         if (isAshlar) {
             exchange.getResponseHeaders().set("Ashlar-Revision", "1");
         }

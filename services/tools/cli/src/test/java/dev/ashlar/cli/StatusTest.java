@@ -1,5 +1,7 @@
 package dev.ashlar.cli;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 
 import org.junit.jupiter.api.AfterEach;
@@ -56,6 +58,35 @@ class StatusTest {
                         problems:
                           - store-1 is down
                         """);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, none, 1", "503, no_leader, 1", "403, forbidden, 0"})
+    void theCheckFailsIfTheProbeOfTheKeysDoes(int status, String code, int exit) {
+        try (FakeStore healthy =
+                new FakeStore().answers(200, "{\"health\":\"ok\"}").answers(200, "{\"keyspaces\":[]}")) {
+            String url = (status == 0 ? healthy.hangsUp() : healthy.refuses(status, code, "no")).url();
+
+            Ran ran = Ran.ashlar("status", "--check", "-e", url);
+
+            assertThat(ran.exit()).isEqualTo(exit);
+            assertThat(ran.err().contains("cannot tell whether the keys are open"))
+                    .isEqualTo(exit == 1);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, last backup: 30 h ago (", "false, last backup: none since the CronJob was created 30 h ago ("})
+    void showsTheAgeOfTheLastBackup(boolean hasSucceeded, String line) {
+        long thenMs = Instant.now().minus(Duration.ofHours(30)).toEpochMilli();
+        String view = """
+                {"health": "ok", "warnings": ["backup_overdue: why"],
+                 "backup": {"scheduled_since_ms": %d, "last_success_ms": %d}}
+                """.formatted(hasSucceeded ? 1 : thenMs, hasSucceeded ? thenMs : 0);
+
+        try (FakeStore late = new FakeStore().answers(200, view)) {
+            assertThat(Ran.ashlar("status", "-e", late.url()).out()).contains(line, "- backup_overdue: why");
+        }
     }
 
     @Test

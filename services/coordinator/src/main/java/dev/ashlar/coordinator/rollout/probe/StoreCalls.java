@@ -23,6 +23,7 @@ import io.vertx.core.parsetools.RecordParser;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.HttpAnswer;
+import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.coordinator.rollout.verdict.StoreMetrics.Series;
 
 /**
@@ -42,10 +43,17 @@ final class StoreCalls {
         private static final long serialVersionUID = 1;
 
         private final int status;
+        private final boolean isRestoring;
 
         ErrorResponse(int status, Buffer body) {
             super(status + " " + excerpt(body.toString()));
             this.status = status;
+            this.isRestoring = status == ErrorCode.RESTORING.status()
+                    && body.toString().contains('"' + ErrorCode.RESTORING.code() + '"');
+        }
+
+        boolean isRestoring() {
+            return isRestoring;
         }
 
         int status() {

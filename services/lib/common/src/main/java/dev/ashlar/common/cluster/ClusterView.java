@@ -21,7 +21,8 @@ public record ClusterView(
         Timeline timeline,
         ClusterSummary summary,
         ArchiveStatus archive,
-        List<String> warnings) {
+        List<String> warnings,
+        BackupStatus backup) {
     /**
      * Text that follows "shard N" in {@link #problems} for a shard that has a leader, but too few voters that store
      * entries.
@@ -33,9 +34,10 @@ public record ClusterView(
         summary = summary == null ? ClusterSummary.NONE : summary;
         archive = archive == null ? ArchiveStatus.NONE : archive;
         warnings = warnings == null ? List.of() : warnings;
+        backup = backup == null ? BackupStatus.NONE : backup;
     }
 
-    /** A view without warnings. */
+    /** A view without the state of the backups. */
     public ClusterView(
             String clusterId,
             String source,
@@ -49,7 +51,8 @@ public record ClusterView(
             boolean auth,
             Timeline timeline,
             ClusterSummary summary,
-            ArchiveStatus archive) {
+            ArchiveStatus archive,
+            List<String> warnings) {
         this(
                 clusterId,
                 source,
@@ -64,6 +67,7 @@ public record ClusterView(
                 timeline,
                 summary,
                 archive,
+                warnings,
                 null);
     }
 
@@ -93,6 +97,7 @@ public record ClusterView(
                 auth,
                 timeline,
                 null,
+                null,
                 null);
     }
 
@@ -111,6 +116,7 @@ public record ClusterView(
                 other,
                 summary,
                 archive,
-                warnings);
+                warnings,
+                backup);
     }
 }

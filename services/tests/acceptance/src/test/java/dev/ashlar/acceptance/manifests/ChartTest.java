@@ -61,7 +61,7 @@ class ChartTest {
 
         assertSame(
                 helm("{rollout: {automatic: true, diskSize: 10Gi}, apiServerPort: 8444}"),
-                overlays("environments/automatic", "api-server-port", "api-server-port"));
+                overlays("environments/automatic", "automatic/health api-server-port", "api-server-port"));
     }
 
     @Test

@@ -229,6 +229,7 @@ class OverlaysTest {
         named.addAll(
                 List.of("auth", "auth/prepare", "backup", "restore", "zone-spread", "gate", "open", "main-container"));
         named.addAll(List.of("automatic/controller", "automatic/metrics")); // the environment automatic names them
+        named.add("automatic/health"); // production/base names it
 
         try (Stream<Path> files = Files.walk(components)) {
             assertThat(files.filter(file -> file.endsWith("kustomization.yaml"))

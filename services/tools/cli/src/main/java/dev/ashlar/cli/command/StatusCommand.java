@@ -26,6 +26,12 @@ import dev.ashlar.common.syntax.Syntax;
 
 /** {@code ashlar status}: shows the shards, stores and coordinators, and the cluster's health. */
 public final class StatusCommand implements Command {
+    private enum Keys {
+        NOT_CLOSED,
+        CLOSED,
+        UNKNOWN
+    }
+
     private Session root;
     private boolean check;
 
@@ -70,11 +76,11 @@ public final class StatusCommand implements Command {
         boolean json = root.output() == OutputFormat.json;
         JsonValue keyspaces = json && !check ? JsonValue.NOTHING : keyspaces(response.from());
         List<String> keyspaceProblems = KeyspaceLine.problems(keyspaces);
-        boolean isClosed = KeyspaceLine.isClusterClosed(keyspaces)
-                || ((check || !json)
-                        && Health.isOk(view)
-                        && !KeyspaceLine.isMigrating(keyspaces)
-                        && refusesKeys(response.from()));
+        Keys keys = KeyspaceLine.isClusterClosed(keyspaces) ? Keys.CLOSED : Keys.NOT_CLOSED;
+        if (keys != Keys.CLOSED && (check || !json) && Health.isOk(view) && !KeyspaceLine.isMigrating(keyspaces)) {
+            keys = probeKeys(response.from());
+        }
+        boolean isClosed = keys == Keys.CLOSED;
         if (json) {
             root.terminal().out().println(JsonValue.of(response));
             Stream.concat(
@@ -88,17 +94,27 @@ public final class StatusCommand implements Command {
                     "unfinished restores, which stop every backup",
                     isClosed ? List.of(KeyspaceLine.CLUSTER_CLOSED) : KeyspaceLine.unfinishedRestores(keyspaces));
         }
-        boolean isWell = Health.isOk(view) && keyspaceProblems.isEmpty() && !isClosed;
+        if (keys == Keys.UNKNOWN) {
+            root.terminal()
+                    .err()
+                    .println("ashlar: cannot tell whether the keys are open: a read from " + response.from()
+                            + " failed or got no response. Try again, or ask another store.");
+        }
+        boolean isWell = Health.isOk(view) && keyspaceProblems.isEmpty() && keys == Keys.NOT_CLOSED;
         return (check && !isWell ? ExitCode.NO : ExitCode.OK).number();
     }
 
     /** Whether any shard's keys are closed. The list of keyspaces knows only shard 0, and not every token may read it. */
-    private boolean refusesKeys(URI server) throws InterruptedException {
+    private Keys probeKeys(URI server) throws InterruptedException {
         try {
             Answer response = root.stores().once(server, Call.get("/v1/kv?keys_only=true&limit=1"));
-            return !response.ok() && Problem.of(response).code().equals(ErrorCode.RESTORING.code());
+            // A token that may not list keys can still check the cluster.
+            if (response.status() < 500) {
+                return Keys.NOT_CLOSED;
+            }
+            return Problem.of(response).code().equals(ErrorCode.RESTORING.code()) ? Keys.CLOSED : Keys.UNKNOWN;
         } catch (IOException silent) {
-            return false;
+            return Keys.UNKNOWN;
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.function.Function;
 
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.cluster.ArchiveStatus;
+import dev.ashlar.common.cluster.BackupStatus;
 import dev.ashlar.common.cluster.ClusterSummary;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
@@ -54,7 +55,14 @@ public final class ClusterJson {
                 timeline(json.path("timeline")),
                 summary(json.path("summary")),
                 archive(json.path("archive")),
-                texts(json.path("warnings")));
+                texts(json.path("warnings")),
+                backup(json.path("backup")));
+    }
+
+    private static BackupStatus backup(JsonValue json) {
+        return new BackupStatus(
+                json.path("scheduled_since_ms").asLong(),
+                json.path("last_success_ms").asLong());
     }
 
     private static ArchiveStatus archive(JsonValue json) {

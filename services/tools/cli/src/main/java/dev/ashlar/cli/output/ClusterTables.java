@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import dev.ashlar.cli.Terminal;
 import dev.ashlar.common.cluster.ArchiveStatus;
 import dev.ashlar.common.cluster.ArchiveWarning;
+import dev.ashlar.common.cluster.BackupStatus;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.Phase;
@@ -73,6 +74,7 @@ public final class ClusterTables {
             // would otherwise mistake the line for that store's table row.
             out.println((view.summary().progressing() ? colors.state("progressing") : "summary") + ": " + text);
         });
+        backup(view.backup(), Instant.now()).ifPresent(out::println);
         archive(view, Instant.now(), colors).ifPresent(out::println);
         if (!list(view.problems()).isEmpty()) {
             out.println();
@@ -124,6 +126,30 @@ public final class ClusterTables {
                 + (ageS >= ARCHIVE_OLD_S ? colors.alarm(age) : age) + ")"
                 + (archive.gaps() == 0 ? "" : archive.gaps() == 1 ? ", 1 gap" : ", " + archive.gaps() + " gaps")
                 + warnings);
+    }
+
+    /** Formats the age of the last scheduled backup. Empty if the cluster knows no CronJob. */
+    static Optional<String> backup(BackupStatus backup, Instant now) {
+        if (backup.scheduledSinceMs() == 0) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                backup.lastSuccessMs() == 0
+                        ? "last backup: none since the CronJob was created "
+                                + ageAndTime(backup.scheduledSinceMs(), now)
+                        : "last backup: " + ageAndTime(backup.lastSuccessMs(), now));
+    }
+
+    private static String ageAndTime(long timeMs, Instant now) {
+        Instant time = Instant.ofEpochMilli(timeMs);
+        String age =
+                switch (Duration.between(time, now)) {
+                    case Duration past when past.toDays() >= 2 -> past.toDays() + " days";
+                    case Duration past when past.toHours() >= 2 -> past.toHours() + " h";
+                    case Duration past when past.toMinutes() >= 2 -> past.toMinutes() + " min";
+                    case Duration past -> Math.max(0, past.toSeconds()) + " s";
+                };
+        return age + " ago (" + time + ")";
     }
 
     /** Disk use against capacity, such as {@code 7% of 1.0 GiB}. */

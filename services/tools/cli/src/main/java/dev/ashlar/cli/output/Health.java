@@ -48,6 +48,7 @@ public final class Health {
                 view.timeline(),
                 view.summary(),
                 view.archive(),
-                view.warnings());
+                view.warnings(),
+                view.backup());
     }
 }

@@ -1,0 +1,89 @@
+package dev.ashlar.coordinator.rollout;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+/**
+ * The cluster's health for Argo CD, which {@code gitops/argocd/health.yaml} reads from annotations. They are on the
+ * coordinators' StatefulSet, whose status shows whether their writer's revision still runs. So a rollback to a version
+ * that knows no condition voids them.
+ *
+ * @param message the cause and the cure
+ */
+record Condition(Cause cause, String message) {
+    static final Condition SERVING = new Condition(Cause.SERVING, "");
+    static final Condition STARTING = new Condition(Cause.STARTING, "The stores are starting. See `ashlar status`.");
+
+    private static final String HEALTH = RolloutStatus.PREFIX + "health";
+    private static final String CAUSE = HEALTH + "-cause";
+    private static final String MESSAGE = HEALTH + "-message";
+    private static final String GENERATION = HEALTH + "-generation";
+    private static final String REVISION = HEALTH + "-revision";
+    private static final int MESSAGE_CHARS_MAX = 600;
+
+    /** The values that remove the annotations. */
+    static final Map<String, String> ABSENT = Map.of(HEALTH, "", CAUSE, "", MESSAGE, "", GENERATION, "", REVISION, "");
+
+    enum Cause {
+        SERVING,
+        STARTING,
+        RESTORING,
+        KEYS_UNKNOWN,
+        NO_QUORUM,
+        TOO_FEW_STORES,
+        TOO_FEW_COORDINATORS;
+
+        String word() {
+            return RolloutStatus.word(this).replace('_', '-');
+        }
+
+        boolean isTooFewPods() {
+            return this == TOO_FEW_STORES || this == TOO_FEW_COORDINATORS;
+        }
+    }
+
+    Condition {
+        message = Text.head(message, MESSAGE_CHARS_MAX);
+    }
+
+    /** The condition that an earlier leader wrote. If none has led since the spec changed, the cluster was stopped. */
+    static Condition inherited(JsonNode coordinators) {
+        Map<String, String> annotations = Resources.annotations(coordinators);
+        return Stream.of(Cause.values())
+                .filter(cause -> cause.word().equals(annotations.get(CAUSE)))
+                .filter(_ -> generation(coordinators).equals(annotations.get(GENERATION)))
+                .map(cause -> new Condition(cause, annotations.getOrDefault(MESSAGE, "")))
+                .findFirst()
+                .orElse(STARTING);
+    }
+
+    String health() {
+        return switch (cause) {
+            case SERVING -> "healthy";
+            case STARTING, RESTORING, KEYS_UNKNOWN -> "progressing";
+            case NO_QUORUM, TOO_FEW_STORES, TOO_FEW_COORDINATORS -> "degraded";
+        };
+    }
+
+    /** The warning for the cluster's status, which shows the other causes already. */
+    Optional<String> warning() {
+        return Optional.of(cause.word().replace('-', '_') + ": " + message).filter(_ -> cause.isTooFewPods());
+    }
+
+    /** @param revision the revision of the writer's own pod */
+    Map<String, String> annotations(JsonNode coordinators, String revision) {
+        return Map.of(
+                HEALTH, health(),
+                CAUSE, cause.word(),
+                MESSAGE, message,
+                GENERATION, generation(coordinators),
+                REVISION, revision);
+    }
+
+    private static String generation(JsonNode set) {
+        return set.at("/metadata/generation").asText();
+    }
+}

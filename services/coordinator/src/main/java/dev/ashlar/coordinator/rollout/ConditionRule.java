@@ -1,0 +1,151 @@
+package dev.ashlar.coordinator.rollout;
+
+import java.util.List;
+import java.util.Optional;
+
+import dev.ashlar.common.backup.UnfinishedRestore;
+import dev.ashlar.common.cluster.SeedState;
+import dev.ashlar.coordinator.rollout.Condition.Cause;
+import dev.ashlar.coordinator.rollout.probe.KeysProbe.Keys;
+
+/**
+ * Decides the {@link Condition} during one leadership, without I/O. The first rule that applies wins:
+ *
+ * <ol>
+ *   <li>Too few replicas in a StatefulSet are degraded at once, while the safe stop still keeps the quorum.
+ *   <li>A cluster without shards is starting, or waits for its restore.
+ *   <li>A shard without a quorum is degraded after {@link #GRACE_MS}. A start gets up to {@link #START_MS_MAX}.
+ *   <li>The cluster serves once a store has confirmed that the keys are open.
+ * </ol>
+ */
+final class ConditionRule {
+    /** Covers an election, and the first heartbeats to a new leading coordinator. */
+    static final long GRACE_MS = 20_000;
+
+    /** Covers new nodes, the pull of the image and the replay of the log. */
+    static final long START_MS_MAX = 600_000;
+
+    private static final Condition AWAITING_RESTORE = new Condition(
+            Cause.RESTORING,
+            "The cluster serves no keys until its restore ends. See the log of the Job restore, or `ashlar status`.");
+
+    /** The replicas in a StatefulSet's spec, and the number that the cluster needs. */
+    record Replicas(int wanted, int needed) {}
+
+    /**
+     * @param pods the stores' pods; needed only during an outage
+     * @param isRolling whether the stores are getting a new revision
+     */
+    record Facts(
+            Replicas stores,
+            Replicas coordinators,
+            SeedState seeding,
+            List<Outage> outages,
+            List<Pod> pods,
+            boolean isRolling,
+            Keys keys) {}
+
+    private Condition last;
+    private boolean hadOutage;
+    /** When the present outage was first seen; without one, the time of the last facts. */
+    private long outageSinceMs;
+    /** When the facts last decided the condition. */
+    private long decidedMs;
+
+    ConditionRule(Condition inherited, long nowMs) {
+        last = inherited;
+        decidedMs = nowMs;
+    }
+
+    Condition last() {
+        return last;
+    }
+
+    Condition next(Facts facts, long nowMs) {
+        if (last.cause().isTooFewPods()) {
+            // The pods that a cure brings back need time to start.
+            last = Condition.STARTING;
+            outageSinceMs = nowMs;
+        }
+        if (facts.outages().isEmpty() || !hadOutage) {
+            outageSinceMs = nowMs;
+        }
+        hadOutage = !facts.outages().isEmpty();
+        Optional<Condition> decided = tooFewPods(facts)
+                .or(() -> unformed(facts.seeding()))
+                .or(() -> facts.outages().isEmpty() ? ofKeys(facts.keys()) : starting(facts, nowMs));
+        if (decided.isPresent()) {
+            last = decided.get();
+            decidedMs = nowMs;
+        } else if (nowMs - decidedMs >= GRACE_MS && (!hadOutage || nowMs - outageSinceMs >= GRACE_MS)) {
+            last = hadOutage
+                    ? new Condition(Cause.NO_QUORUM, facts.outages().getFirst().message())
+                    : new Condition(
+                            Cause.KEYS_UNKNOWN,
+                            "No store tells the leading coordinator whether the keys are open. See `ashlar status`,"
+                                    + " and check the NetworkPolicies and the peer token.");
+        }
+        return last;
+    }
+
+    private static Optional<Condition> tooFewPods(Facts facts) {
+        Replicas stores = facts.stores();
+        if (stores.wanted() < stores.needed()) {
+            return Optional.of(new Condition(
+                    Cause.TOO_FEW_STORES,
+                    "The StatefulSet store is scaled to " + stores.wanted() + ", but the shards' replicas need "
+                            + stores.needed() + " stores. Set its replicas to " + stores.needed() + " or more now:"
+                            + " a store that a quorum needs delays its stop only for minutes."));
+        }
+        Replicas coordinators = facts.coordinators();
+        if (coordinators.wanted() < coordinators.needed()) {
+            return Optional.of(new Condition(
+                    Cause.TOO_FEW_COORDINATORS,
+                    "The StatefulSet coordinator is scaled to " + coordinators.wanted() + ", but the voters of the"
+                            + " group need " + coordinators.needed() + " pods. Coordinators can be added, but not"
+                            + " removed. Set its replicas to " + coordinators.needed() + " again."));
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Condition> unformed(SeedState seeding) {
+        return switch (seeding) {
+            case FORMING -> Optional.of(Condition.STARTING);
+            case WAITING, RECEIVING, STAGED -> Optional.of(AWAITING_RESTORE);
+            case LOST ->
+                Optional.of(new Condition(
+                        Cause.NO_QUORUM,
+                        "A disk was lost before the restored data had a second replica. Repeat the restore on empty"
+                                + " disks."));
+            default -> Optional.empty();
+        };
+    }
+
+    private Optional<Condition> starting(Facts facts, long nowMs) {
+        boolean hasNotServed = last.cause() == Cause.STARTING || last.equals(AWAITING_RESTORE);
+        boolean isExpected = facts.outages().stream()
+                .allMatch(outage -> (hasNotServed || (facts.isRolling() && outage.needsAllVoters()))
+                        && outage.mayEndByItself(facts.pods()));
+        return Optional.of(hasNotServed ? last : Condition.STARTING)
+                .filter(_ -> isExpected && nowMs - outageSinceMs < START_MS_MAX);
+    }
+
+    private static Optional<Condition> ofKeys(Keys keys) {
+        return switch (keys) {
+            case OPEN -> Optional.of(Condition.SERVING);
+            case CLOSED ->
+                restoring("A restore has closed the keys. " + UnfinishedRestore.OF_CLUSTER + ". If the Job"
+                        + " restore began it, run that Job again.");
+            case MIGRATING ->
+                restoring("The keys are closed until `ashlar migrate` ends. Repeat it if it was interrupted.");
+            case KEYSPACE_CLOSED ->
+                restoring("A restore has closed a keyspace. Unless it is still running, finish it as"
+                        + " `ashlar status` says.");
+            case UNKNOWN -> Optional.empty();
+        };
+    }
+
+    private static Optional<Condition> restoring(String message) {
+        return Optional.of(new Condition(Cause.RESTORING, message));
+    }
+}
