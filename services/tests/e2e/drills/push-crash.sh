@@ -14,7 +14,7 @@ crash_time() {
 eventually 200 "the canary crashes" crash_time
 is_taken_back "$old" "$others" 'store-2 (has crashed|is in CrashLoopBackOff)'
 eventually 120 "full health" strong
-seen "full health $(ms_since "$(date -d "$(< "$work/crashed")" +%s%3N)") after the canary's first crash"
+seen "full health $(ms_since $(($(date -d "$(< "$work/crashed")" +%s%N) / 1000000))) after the canary's first crash"
 ! has_health_check || eventually 60 "Argo CD shows the rejection" app_health_is Degraded
 push_revert "$good"
 load_clean crash

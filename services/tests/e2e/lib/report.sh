@@ -6,7 +6,7 @@ drill=''
 drill_started=0
 drills_passed='' drills_not_run=''
 
-now_ms() { date +%s%3N; }
+now_ms() { echo $(($(date +%s%N) / 1000000)); } # not %3N, whose width the date of uutils ignores
 say() { printf '%5ds  %s\n' "$SECONDS" "$*"; }
 die() { echo "e2e: $*" >&2; exit 1; }
 

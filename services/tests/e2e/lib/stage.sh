@@ -7,12 +7,15 @@ argocd_manifests=https://raw.githubusercontent.com/argoproj/argo-cd/v3.6.6/manif
 
 # A new kind cluster, with a kubeconfig of its own.
 kind_up() {
+  local clusters
   on_kind=1
   ENGINE=${ENGINE:-$(command -v docker > /dev/null && echo docker || echo podman)}
   [ "${ENGINE##*/}" != podman ] || export KIND_EXPERIMENTAL_PROVIDER=podman
   export KUBECONFIG=$work/kubeconfig KIND_CLUSTER_NAME=ashlar-demo
   REGISTRY=registry.example # only a name: the nodes get the images from kind
-  if grep -qx $KIND_CLUSTER_NAME <<< "$(kind get clusters 2> /dev/null)"; then
+  clusters=$(kind get clusters 2>&1) ||
+    die "kind cannot list its clusters, so none was created or deleted. Podman 6 needs kind 0.33 or later. kind said: $clusters"
+  if grep -qx $KIND_CLUSTER_NAME <<< "$clusters"; then
     die "kind has a cluster $KIND_CLUSTER_NAME already. If no other demo runs: kind delete cluster --name $KIND_CLUSTER_NAME"
   fi
   stage_down=kind_down

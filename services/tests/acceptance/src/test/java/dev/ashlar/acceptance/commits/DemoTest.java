@@ -95,6 +95,27 @@ class DemoTest {
     }
 
     @Test
+    void dockerAsAnAliasOfPodmanIsRefusedWithTheSettingThatWorks() throws Exception {
+        program("docker", "#!/bin/sh\necho 'podman version 5.6.0'\n");
+
+        Ended ended = run("services/tests/e2e/prerequisites");
+
+        assertThat(ended.code()).isEqualTo(2);
+        assertThat(ended.text()).contains("make demo ENGINE=podman").doesNotContain("20.10");
+    }
+
+    @Test
+    void noClusterIsDeletedIfKindCannotListThem() throws Exception {
+        program("kind", "#!/bin/sh\necho \"$*\" >> \"$work/kind-calls\"; echo 'exit status 125' >&2; exit 1\n");
+
+        Ended ended = run(LIBRARY + "trap '$stage_down' EXIT; kind_up");
+
+        assertThat(ended.code()).isEqualTo(1);
+        assertThat(ended.text()).contains("kind 0.33", "exit status 125");
+        assertThat(work.resolve("kind-calls")).hasContent("get clusters");
+    }
+
+    @Test
     void kindGetsEveryImageAndNoPolicyOfTheServices() throws Exception {
         Programs.require("kubectl");
 
