@@ -19,6 +19,23 @@ read_rollout() {
   fi
 }
 
+# Sets `health_cause` and `cluster_trouble` from the coordinators' report, as Argo CD's health check reads it. Both are
+# empty for a healthy cluster, and for coordinators of 0.6.0, which report nothing.
+read_health() {
+  local fields generation revisions reported health cause message seen='.metadata.annotations.status\.ashlar\.dev/health'
+  health_cause='' cluster_trouble="cannot read the StatefulSet coordinator in $namespace"
+  fields=$(kube -n "$namespace" get statefulset coordinator -o "jsonpath={.metadata.generation}|\
+{.status.currentRevision} {.status.updateRevision}|{$seen-generation} {$seen-revision}|{$seen}|{$seen-cause}|{$seen-message}") || return 0
+  IFS='|' read -r generation revisions reported health cause message <<< "$fields"
+  cluster_trouble=''
+  [[ -n $health && " $revisions " == *" ${reported#* } "* ]] || return 0
+  if [ "${reported% *}" != "$generation" ]; then
+    cluster_trouble="waiting for the leading coordinator's report"
+  elif [ "$health" != healthy ]; then
+    health_cause=$cause cluster_trouble="the cluster is $health: $message"
+  fi
+}
+
 # Such as `store:1.2.0 store:1.1.0`. The annotation outlives a switch to another environment.
 completed_images() {
   kube -n "$namespace" get statefulset store --request-timeout=10s -o 'jsonpath={.metadata.annotations.status\.ashlar\.dev/completed}'

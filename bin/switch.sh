@@ -5,7 +5,8 @@
 # The parameter restoreUnfinished marks a cluster that was stopped during a restore. It would start without its data.
 
 switch() { # ENVIRONMENT
-  local to=${1:-}
+  local to=${1:-} accepts_closed_keys=1
+  [ "$environment" != recovery ] || accepts_closed_keys=''
   [[ $to =~ ^(automatic|rolling|partitioned|stopped|recovery)$ ]] ||
     die "no environment '$to': switch takes one of: automatic rolling partitioned stopped recovery"
   service=store
@@ -182,18 +183,12 @@ has_servers() {
   if is_automatic; then rollout_complete; else [ "${updated:-0}" -ge $((wanted - partition)) ]; fi && is_serving
 }
 
-# Pods are also ready while the keys are closed. The coordinators of 0.6.0 report nothing, or leave a stale report.
+# Pods are also ready while the keys are closed. One team's closed keyspace must not fail an ordinary switch.
 is_serving() {
-  local fields generation revision reported health message seen='.metadata.annotations.status\.ashlar\.dev/health'
-  trouble="cannot read the StatefulSet coordinator in $namespace"
-  fields=$(kube -n "$namespace" get statefulset coordinator -o \
-    "jsonpath={.metadata.generation}|{.status.updateRevision}|{$seen-generation} {$seen-revision}|{$seen}|{$seen-message}") || return 1
-  IFS='|' read -r generation revision reported health message <<< "$fields"
-  [[ -n $health && ${reported#* } == "$revision" ]] || return 0
-  trouble="waiting for the leading coordinator's report"
-  [ "${reported% *}" = "$generation" ] || return 1
-  trouble="the cluster is $health: $message"
-  [ "$health" = healthy ]
+  read_health
+  trouble=$cluster_trouble
+  [[ $health_cause != restoring || -z ${accepts_closed_keys:-} ]] || { say "warning: $trouble"; return 0; }
+  [ -z "$trouble" ]
 }
 
 await_servers() { wait_for has_servers; }

@@ -6,7 +6,8 @@ ashlar_program=$repository/services/tools/cli/target/ashlar
 stage_begin
 kubectl_as_program
 ln -sf "$ashlar_program" "$work/operator/ashlar"
-ln -sfn "$work/tls" "$work/operator/certs"
+mkdir -p "$work/operator/ashlar-secrets"
+ln -sfn "$work/tls" "$work/operator/ashlar-secrets/ashlar"
 
 runbook() { # WORDS: the commands that have them, indented or in backquotes, for this namespace
   # shellcheck disable=SC2016 # the backquotes of Markdown
@@ -32,7 +33,7 @@ said() { grep -qE -- "$1" "$work/said" || die "'$1' is missing in: $(cat "$work/
     forwarders+=($!)
   done
   follow_runbook 'export ASHLAR_ENDPOINT'
-  follow_runbook 'export ASHLAR_CA_FILE'
+  HOME=$PWD follow_runbook 'export ASHLAR_CA_FILE'
   eventually 60 "the stores' port is forwarded" grep -F '127.0.0.1:8080 ->' "$work/forwarded"
   eventually 60 "the coordinators' port is forwarded" grep -F '127.0.0.1:8180 ->' "$work/forwarded"
   eventually 60 "the status is shown" follow_runbook 'ashlar status  '

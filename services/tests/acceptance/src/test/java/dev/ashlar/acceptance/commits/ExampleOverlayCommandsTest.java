@@ -129,6 +129,30 @@ class ExampleOverlayCommandsTest {
     }
 
     @Test
+    void neitherALostQuorumNorAClosedKeyspaceHoldsAPromotion() throws Exception {
+        deploy("partitioned");
+        run("bin/rollout release 2");
+        String argoCd = """
+                cluster() {
+                  case $* in
+                    *source.path*) echo "$OVERLAY|$OVERLAY" ;;
+                    *applications*) echo "Synced|$HEALTH|$(git rev-parse HEAD)|Succeeded|" ;;
+                    *health-cause*) echo "4|old new|4 old|$HEALTH|$CAUSE|the cure" ;;
+                    *updatedReplicas*) echo "7|7|3 3|${UPDATED:-3}" ;;
+                    *deletionTimestamp*) printf 'store-%s||True|\\n' 0 1 2 ;;
+                  esac
+                }
+                export -f cluster
+                export KUBECTL=cluster FORCE=0 WAIT=1 HEALTH=Degraded CAUSE=no-quorum
+                """;
+
+        assertThat(run(argoCd + "! UPDATED=0 bin/rollout promote")).contains("the step before is not done");
+        assertThat(run(argoCd + "! bin/rollout promote")).contains("Promote store 2 to store-1", "the cure");
+        assertThat(run(argoCd + "HEALTH=Progressing CAUSE=restoring bin/rollout promote"))
+                .contains("partition 0, Synced, but the cluster is Progressing");
+    }
+
+    @Test
     void aBaseWithoutTheComponentRollingCannotSwitchToIt() throws Exception {
         deploy("partitioned");
         user.replace(folder + "/kustomization.yaml", "production/base", "production/base?ref=v0.5.0");
