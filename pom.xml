@@ -11,6 +11,7 @@
   <modules>
     <module>services/lib/common</module>
     <module>services/lib/raft</module>
+    <module>services/lib/proto</module>
     <module>services/lib/etcd</module>
     <module>services/lib/server</module>
     <module>services/lib/client</module>
@@ -122,6 +123,11 @@
       <dependency>
         <groupId>dev.ashlar</groupId>
         <artifactId>ashlar-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.ashlar</groupId>
+        <artifactId>ashlar-proto</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

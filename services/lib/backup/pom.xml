@@ -17,6 +17,10 @@
     </dependency>
     <dependency>
       <groupId>dev.ashlar</groupId>
+      <artifactId>ashlar-proto</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.ashlar</groupId>
       <artifactId>ashlar-client</artifactId>
     </dependency>
     <!-- The SDK's default HTTP clients, Apache's and Netty, are replaced by the one of the JDK. -->

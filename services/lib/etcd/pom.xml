@@ -8,12 +8,16 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>ashlar-etcd</artifactId>
-  <description>Keyspaces: their replicated state, etcd's API in front of it, and the generated messages of both.</description>
+  <description>Keyspaces: their replicated state, and etcd's API in front of it.</description>
 
   <dependencies>
     <dependency>
       <groupId>dev.ashlar</groupId>
       <artifactId>ashlar-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.ashlar</groupId>
+      <artifactId>ashlar-proto</artifactId>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
@@ -47,24 +51,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>io.github.ascopes</groupId>
-        <artifactId>protobuf-maven-plugin</artifactId>
-        <version>3.10.2</version>
-        <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>generate</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

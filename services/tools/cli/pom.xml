@@ -17,6 +17,10 @@
     </dependency>
     <dependency>
       <groupId>dev.ashlar</groupId>
+      <artifactId>ashlar-proto</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.ashlar</groupId>
       <artifactId>ashlar-client</artifactId>
     </dependency>
     <dependency>

@@ -1,41 +1,26 @@
 package dev.ashlar.backup.file;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 
-import dev.ashlar.common.backup.BackupItem;
-import dev.ashlar.common.protobuf.ProtoReader;
-import dev.ashlar.common.protobuf.ProtoWriter;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
 
-/**
- * A row of a keyspace in a backup: a {@code SavedRow} of state.proto, of which a client needs a few fields. They are
- * read by their numbers, since the generated classes belong to the store.
- */
+import dev.ashlar.common.backup.BackupItem;
+import dev.ashlar.etcd.proto.KeyValue;
+import dev.ashlar.etcd.proto.SavedKey;
+import dev.ashlar.etcd.proto.SavedRow;
+
+/** A row of a keyspace in a backup: an encoded {@link SavedRow}, which is parsed only when a field is read. */
 public final class EtcdRow {
-    private static final int ROW_KEY = 1;
-    private static final int ROW_LEASE = 3;
-    private static final int ROW_REVISION = 4;
-    private static final int ROW_HTTP_ONLY = 15;
-    private static final int SAVED_KEY_KV = 1;
-    private static final int SAVED_KEY_CHANGE = 2;
-    private static final int SAVED_KEY_CONTENT_TYPE = 9;
-    private static final int KV_KEY = 1;
-    private static final int KV_CREATE_REVISION = 2;
-    private static final int KV_MOD_REVISION = 3;
-    private static final int KV_VERSION = 4;
-    private static final int KV_VALUE = 5;
-    private static final int KV_LEASE = 6;
-    private static final int LEASE_ID = 1;
-    private static final int LEASE_TTL_S = 2;
     private static final String PLAIN_BYTES = "application/octet-stream";
 
     private final byte[] row;
     /** Null until it is needed. */
-    private ProtoReader keyValue;
+    private SavedRow parsed;
 
     public EtcdRow(byte[] row) {
         this.row = row;
@@ -43,7 +28,11 @@ public final class EtcdRow {
 
     /** The last row of a keyspace that only {@code /v1/kv} has written: its revision, and a mark that older releases ignore. */
     public static byte[] httpOnlyEnd(long revision) {
-        return ProtoWriter.joined(ProtoWriter.number(ROW_REVISION, revision), ProtoWriter.flag(ROW_HTTP_ONLY, true));
+        return SavedRow.newBuilder()
+                .setRevision(revision)
+                .setHttpOnly(true)
+                .build()
+                .toByteArray();
     }
 
     /**
@@ -52,19 +41,22 @@ public final class EtcdRow {
      * @param change a number that no other key of this revision has
      */
     public static byte[] createdAt(BackupItem item, long revision, int change) {
-        byte[] keyValue = ProtoWriter.field(
-                SAVED_KEY_KV,
-                ProtoWriter.text(KV_KEY, item.key()),
-                ProtoWriter.number(KV_CREATE_REVISION, revision),
-                ProtoWriter.number(KV_MOD_REVISION, revision),
-                ProtoWriter.number(KV_VERSION, 1),
-                ProtoWriter.field(KV_VALUE, item.value()));
-        return ProtoWriter.field(ROW_KEY, keyValue, ProtoWriter.number(SAVED_KEY_CHANGE, change));
+        KeyValue.Builder keyValue = KeyValue.newBuilder()
+                .setKey(ByteString.copyFromUtf8(item.key()))
+                .setCreateRevision(revision)
+                .setModRevision(revision)
+                .setVersion(1)
+                .setValue(UnsafeByteOperations.unsafeWrap(item.value()));
+        return encode(SavedKey.newBuilder().setKv(keyValue).setChange(change));
     }
 
     /** A row that only names a key. */
     public static byte[] ofKey(byte[] key) {
-        return ProtoWriter.field(ROW_KEY, ProtoWriter.field(SAVED_KEY_KV, ProtoWriter.field(KV_KEY, key)));
+        return encode(SavedKey.newBuilder().setKv(KeyValue.newBuilder().setKey(ByteString.copyFrom(key))));
+    }
+
+    private static byte[] encode(SavedKey.Builder key) {
+        return SavedRow.newBuilder().setKey(key).build().toByteArray();
     }
 
     /** The encoded row, which must not be changed. */
@@ -72,13 +64,12 @@ public final class EtcdRow {
         return row;
     }
 
-    /** The same key with a content type. Of a field that occurs twice, protobuf takes the last value. */
+    /** The same key with a content type. */
     public EtcdRow withContentType(String type) throws IOException {
         if (type.equals(contentType())) {
             return this;
         }
-        byte[] field = ProtoWriter.text(SAVED_KEY_CONTENT_TYPE, type.equals(PLAIN_BYTES) ? "" : type);
-        return new EtcdRow(ProtoWriter.field(ROW_KEY, new ProtoReader(row).bytes(ROW_KEY), field));
+        return new EtcdRow(encode(parsed().getKey().toBuilder().setContentType(type.equals(PLAIN_BYTES) ? "" : type)));
     }
 
     /** Whether this row can restore a key of {@code /v1/kv} alone. A row has no ttl, and only a printable content type. */
@@ -89,44 +80,38 @@ public final class EtcdRow {
     }
 
     public long modRevision() throws IOException {
-        return keyValue().number(KV_MOD_REVISION);
+        return keyValue().getModRevision();
     }
 
     boolean isRevision() {
-        return row.length > 0 && row[0] >> 3 == ROW_REVISION;
+        return beginsWith(SavedRow.REVISION_FIELD_NUMBER);
     }
 
     long revision() throws IOException {
-        return new ProtoReader(row).number(ROW_REVISION);
+        return parsed().getRevision();
     }
 
     boolean isHttpOnlyEnd() throws IOException {
-        return isRevision() && new ProtoReader(row).flag(ROW_HTTP_ONLY);
+        return isRevision() && parsed().getHttpOnly();
     }
 
     /** Whether the row is a key. The other rows of a keyspace follow its keys: users, leases, and its revision. */
     public boolean isKey() {
-        return row.length > 0 && row[0] >> 3 == ROW_KEY;
+        return beginsWith(SavedRow.KEY_FIELD_NUMBER);
     }
 
     public boolean isLease() {
-        return row.length > 0 && row[0] >> 3 == ROW_LEASE;
+        return beginsWith(SavedRow.LEASE_FIELD_NUMBER);
     }
 
     /** The key as {@code /v1/kv} names it; empty if it is not UTF-8. */
     public Optional<String> name() throws IOException {
-        try {
-            return Optional.of(StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(keyValue().bytes(KV_KEY)))
-                    .toString());
-        } catch (CharacterCodingException binary) {
-            return Optional.empty();
-        }
+        ByteString key = keyValue().getKey();
+        return key.isValidUtf8() ? Optional.of(key.toStringUtf8()) : Optional.empty();
     }
 
     public byte[] key() throws IOException {
-        return keyValue().bytes(KV_KEY);
+        return keyValue().getKey().toByteArray();
     }
 
     /** Whether the HTTP API has written the key with a content type, which etcd's API cannot write. */
@@ -135,30 +120,39 @@ public final class EtcdRow {
     }
 
     public byte[] value() throws IOException {
-        return keyValue().bytes(KV_VALUE);
+        return keyValue().getValue().toByteArray();
     }
 
     /** The content type of a key; only the HTTP API writes another one than that of plain bytes. */
     public String contentType() throws IOException {
-        byte[] type = new ProtoReader(row).message(ROW_KEY).bytes(SAVED_KEY_CONTENT_TYPE);
-        return type.length == 0 ? PLAIN_BYTES : new String(type, StandardCharsets.UTF_8);
+        String type = parsed().getKey().getContentType();
+        return type.isEmpty() ? PLAIN_BYTES : type;
     }
 
     /** The lease of a key, or the ID of a lease; 0 for none. */
     public long lease() throws IOException {
-        return isLease()
-                ? new ProtoReader(row).message(ROW_LEASE).number(LEASE_ID)
-                : keyValue().number(KV_LEASE);
+        return isLease() ? parsed().getLease().getId() : keyValue().getLease();
     }
 
     public long leaseTtlS() throws IOException {
-        return new ProtoReader(row).message(ROW_LEASE).number(LEASE_TTL_S);
+        return parsed().getLease().getTtlS();
     }
 
-    private ProtoReader keyValue() throws IOException {
-        if (keyValue == null) {
-            keyValue = new ProtoReader(row).message(ROW_KEY).message(SAVED_KEY_KV);
+    /** Tells the kind of the row from its first tag, since most passes over a backup need no more than that. */
+    private boolean beginsWith(int field) {
+        return row.length > 0 && WireFormat.getTagFieldNumber(row[0]) == field;
+    }
+
+    private KeyValue keyValue() throws IOException {
+        return parsed().getKey().getKv();
+    }
+
+    private SavedRow parsed() throws IOException {
+        if (parsed == null) {
+            CodedInputStream in = UnsafeByteOperations.unsafeWrap(row).newCodedInput();
+            in.enableAliasing(true); // The value is not copied.
+            parsed = SavedRow.parseFrom(in);
         }
-        return keyValue;
+        return parsed;
     }
 }

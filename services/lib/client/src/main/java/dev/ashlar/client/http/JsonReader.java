@@ -9,7 +9,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads JSON (RFC 8259) from UTF-8, strictly, with at most 64 levels. One thread, one document. */
+/**
+ * Reads JSON (RFC 8259) from UTF-8, strictly, with at most 64 levels. One thread, one document.
+ *
+ * <p>Jackson's streaming parser is not used, since loading it adds a quarter to the CPU time of {@code ashlar put} on a
+ * JVM, with or without the AOT cache.
+ */
 final class JsonReader {
     private static final int DEPTH_MAX = 64;
 

@@ -19,11 +19,11 @@ import dev.ashlar.access.audit.Actor;
 import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
-import dev.ashlar.common.protobuf.KeyspaceSetup;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.etcd.proto.CopyStatus;
 import dev.ashlar.etcd.proto.CopyStep;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.KeyspaceSetup;
 import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.server.FieldCount;
 import dev.ashlar.mvcc.EtcdError;
@@ -88,7 +88,7 @@ class CopyRoute {
                 request,
                 BODY_BYTES_MAX,
                 body -> calls.guarded(request, () -> (checks
-                                ? setup.of(keyspace).map(KeyspaceSetup::encoded)
+                                ? setup.of(keyspace).map(KeyspaceSetup::toByteArray)
                                 : execute(keyspace, parse(request, body), actor).map(ByteString::toByteArray))
                         .onSuccess(status -> request.response()
                                 .putHeader(HttpHeaders.CONTENT_TYPE, "application/octet-stream")

@@ -14,7 +14,7 @@ import io.vertx.core.Vertx;
 import dev.ashlar.access.Access;
 import dev.ashlar.access.token.Token;
 import dev.ashlar.common.disk.FreeSpace;
-import dev.ashlar.common.protobuf.KeyspaceSetup;
+import dev.ashlar.etcd.proto.KeyspaceSetup;
 import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.config.HistoryRetention;
 import dev.ashlar.store.config.StoreConfig;
@@ -69,15 +69,17 @@ class SetupCheck {
                 tokensSelect || (isDefault && !config.etcdRequireKeyspace()),
                 SetupCheck::resolves);
         String scheme = config.tlsDir().isPresent() ? "https://" : "http://";
-        return new KeyspaceSetup(
-                store.header(0).getClusterId(),
-                host.isService(),
-                config.etcdPort() == 0 ? "" : scheme + host.name() + ":" + config.etcdPort(),
-                host.isKnown() ? "" : host.name(),
-                access.isOn(),
-                !tokens.isEmpty(),
-                Math.max(0, FreeSpace.of(Path.of(config.dataDir())) - config.minFreeBytes()),
-                (isDefault && map.shards() == 1) || !retention.of(keyspace).equals(HistoryRetention.ALL));
+        return KeyspaceSetup.newBuilder()
+                .setClusterId(store.header(0).getClusterId())
+                .setOnKubernetes(host.isService())
+                .setEndpoint(config.etcdPort() == 0 ? "" : scheme + host.name() + ":" + config.etcdPort())
+                .setUnknownHost(host.isKnown() ? "" : host.name())
+                .setNeedsToken(access.isOn())
+                .setTokenExists(!tokens.isEmpty())
+                .setSpareBytes(Math.max(0, FreeSpace.of(Path.of(config.dataDir())) - config.minFreeBytes()))
+                .setCompacted((isDefault && map.shards() == 1)
+                        || !retention.of(keyspace).equals(HistoryRetention.ALL))
+                .build();
     }
 
     private static boolean resolves(String host) {

@@ -80,6 +80,7 @@ public final class AshlarCli {
                                 "-XX:+UseSerialGC",
                                 "-XX:TieredStopAtLevel=1",
                                 "--enable-native-access=ALL-UNNAMED",
+                                "--sun-misc-unsafe-memory-access=allow",
                                 "-Dashlar.home=" + home,
                                 "-jar",
                                 home.resolve("services/tools/cli/target/ashlar.jar")

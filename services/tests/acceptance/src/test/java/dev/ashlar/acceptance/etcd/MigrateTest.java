@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -42,12 +44,12 @@ import dev.ashlar.acceptance.backup.AshlarCli;
 import dev.ashlar.acceptance.backup.AshlarCli.Ran;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.etcd.proto.CopyPosition;
+import dev.ashlar.etcd.proto.CopyStep;
+import dev.ashlar.etcd.proto.Event;
+import dev.ashlar.etcd.proto.KeyValue;
 
 import static dev.ashlar.acceptance.etcd.EtcdCluster.base64;
-import static dev.ashlar.common.protobuf.ProtoWriter.field;
-import static dev.ashlar.common.protobuf.ProtoWriter.joined;
-import static dev.ashlar.common.protobuf.ProtoWriter.number;
-import static dev.ashlar.common.protobuf.ProtoWriter.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -128,7 +130,7 @@ class MigrateTest {
 
         /** The next keys with all their fields. */
         JsonNode page(byte[] last) {
-            String from = Base64.getEncoder().encodeToString(joined(last, new byte[1]));
+            String from = Base64.getEncoder().encodeToString(Arrays.copyOf(last, last.length + 1));
             return call("kv/range", "{'key':'" + from + "','range_end':'AA==','limit':256}")
                     .path("kvs");
         }
@@ -164,7 +166,12 @@ class MigrateTest {
 
             plant(
                     etcd,
-                    field(2, text(1, "a"), number(2, created), number(3, created + 1), number(4, 2), text(5, "wrong")));
+                    KeyValue.newBuilder()
+                            .setKey(ByteString.copyFromUtf8("a"))
+                            .setCreateRevision(created)
+                            .setModRevision(created + 1)
+                            .setVersion(2)
+                            .setValue(ByteString.copyFromUtf8("wrong")));
             etcd.put("a", "right");
             Ran compared = migrate(stock, "--cutover");
 
@@ -452,14 +459,17 @@ class MigrateTest {
     }
 
     /** Writes a forged change into the copy, as the one after etcd's present revision. */
-    private void plant(Side etcd, byte[] change) {
+    private void plant(Side etcd, KeyValue.Builder change) {
         JsonNode header = etcd.call("kv/range", "{'key':'AA=='}").path("header");
-        byte[] step = joined(
-                number(1, 2),
-                number(2, Long.parseUnsignedLong(header.path("cluster_id").asText())),
-                field(3, number(1, header.path("revision").asLong())),
-                field(6, change),
-                number(7, 1));
+        byte[] step = CopyStep.newBuilder()
+                .setKind(CopyStep.Kind.WRITE)
+                .setSource(Long.parseUnsignedLong(header.path("cluster_id").asText()))
+                .setPosition(CopyPosition.newBuilder()
+                        .setRevision(header.path("revision").asLong()))
+                .addChanges(Event.newBuilder().setKv(change))
+                .setEndsRevision(true)
+                .build()
+                .toByteArray();
         assertThat(send("POST", "/v1/keyspaces/default/copy", step).statusCode())
                 .isEqualTo(200);
     }

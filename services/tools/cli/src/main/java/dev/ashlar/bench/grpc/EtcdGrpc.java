@@ -35,7 +35,8 @@ public final class EtcdGrpc implements Target {
 
     @Override
     public void prepare(Payload payload, LoadSpec spec) {
-        calls = Calls.of(payload, spec.workload());
+        calls = new Calls(payload, spec.workload());
+        GrpcLink.checkSize(calls.next(new Client(0)));
     }
 
     @Override

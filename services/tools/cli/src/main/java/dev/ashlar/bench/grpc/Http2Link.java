@@ -37,11 +37,11 @@ abstract class Http2Link extends Link {
     protected abstract void windowGrew(long bytes);
 
     /** Encodes the HEADERS frame of a gRPC call. */
-    protected final void openStream(int stream, int method, String path) {
+    protected final void openStream(int stream, String path) {
         ByteBuffer out = out(Frames.HEADER_BYTES + RequestHeaders.BYTES_MAX);
         int at = out.position();
         out.position(at + Frames.HEADER_BYTES);
-        headers.encode(method, path, out);
+        headers.encode(path, out);
         int end = out.position();
         out.position(at);
         Frames.header(out, end - at - Frames.HEADER_BYTES, Frames.HEADERS, Frames.END_HEADERS, stream);

@@ -2,7 +2,8 @@ package dev.ashlar.bench.grpc;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * HPACK encoder for the request headers of one connection. The first call of each method adds its headers to the
@@ -12,9 +13,6 @@ import java.util.Arrays;
 final class RequestHeaders {
     /** Maximum size of an encoded header block. */
     static final int BYTES_MAX = 256;
-
-    /** Maximum number of distinct gRPC methods on one connection. */
-    static final int METHODS_MAX = 4;
 
     private static final int METHOD_POST = 3;
     private static final int SCHEME_HTTP = 6;
@@ -26,25 +24,19 @@ final class RequestHeaders {
     private final String authority;
     private int inserted;
     private int commonOrder = -1;
-    private final int[] pathOrder = new int[METHODS_MAX];
+    private final Map<String, Integer> pathOrder = new HashMap<>();
 
     RequestHeaders(String authority) {
         this.authority = authority;
-        Arrays.fill(pathOrder, -1);
     }
 
-    /**
-     * Writes the HPACK header block of a gRPC call.
-     *
-     * @param method a number below {@link #METHODS_MAX} that identifies the gRPC method on this connection
-     * @param path the method's {@code :path} header; must always be the same for the same {@code method}
-     */
-    void encode(int method, String path, ByteBuffer out) {
+    /** Writes the HPACK header block of a gRPC call. */
+    void encode(String path, ByteBuffer out) {
         out.put((byte) (0x80 | METHOD_POST)).put((byte) (0x80 | SCHEME_HTTP));
-        if (pathOrder[method] < 0) {
-            pathOrder[method] = insert(PATH, path, out);
+        if (!pathOrder.containsKey(path)) {
+            pathOrder.put(path, insert(PATH, path, out));
         } else {
-            reference(pathOrder[method], out);
+            reference(pathOrder.get(path), out);
         }
         if (commonOrder < 0) {
             commonOrder = insert(AUTHORITY, authority, out);

@@ -1,29 +1,27 @@
 package dev.ashlar.cli.migrate;
 
-import java.io.ByteArrayOutputStream;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 
-import static dev.ashlar.common.protobuf.ProtoWriter.field;
-import static dev.ashlar.common.protobuf.ProtoWriter.flag;
-import static dev.ashlar.common.protobuf.ProtoWriter.joined;
-import static dev.ashlar.common.protobuf.ProtoWriter.number;
-import static dev.ashlar.common.protobuf.ProtoWriter.text;
+import com.google.protobuf.ByteString;
+
+import dev.ashlar.etcd.proto.AuthRow;
+import dev.ashlar.etcd.proto.Permission;
 
 /**
  * The users and roles of an etcd cluster. Its API exposes neither passwords nor their hashes.
  *
  * @param isEnabled whether clients must log in
  * @param users the roles of each user
- * @param roles the permissions of each role, as encoded {@code Permission} messages
+ * @param roles the permissions of each role
  */
-record Accounts(boolean isEnabled, Map<String, List<String>> users, Map<String, List<byte[]>> roles) {
+record Accounts(boolean isEnabled, Map<String, List<String>> users, Map<String, List<Permission>> roles) {
     static final String ROOT = "root";
 
     /**
-     * Maximum size in bytes of etcd's users and roles, which are copied to the target keyspace as one {@link #encoded}
-     * value. The migration is refused if that value is larger.
+     * Maximum size in bytes of etcd's users and roles, which are copied to the target keyspace as one {@link #row}.
+     * The migration is refused if that row is larger.
      */
     static final int BYTES_MAX = 1 << 20;
 
@@ -46,26 +44,22 @@ record Accounts(boolean isEnabled, Map<String, List<String>> users, Map<String, 
     }
 
     /**
-     * Encodes the users and roles as the message {@code AuthRow} of state.proto.
+     * Returns the users and roles as a keyspace stores them.
      *
      * @param hashes the hashes of the known passwords, by user
      */
-    byte[] encoded(Map<String, String> hashes) {
-        ByteArrayOutputStream row = new ByteArrayOutputStream();
+    AuthRow row(Map<String, String> hashes) {
+        AuthRow.Builder row = AuthRow.newBuilder();
         if (isEnabled) {
             byte[] tokenKey = new byte[TOKEN_KEY_BYTES];
             new SecureRandom().nextBytes(tokenKey);
-            row.writeBytes(joined(flag(1, true), number(2, 1), field(3, tokenKey)));
+            row.setEnabled(true).setRevision(1).setTokenKey(ByteString.copyFrom(tokenKey));
         }
-        users.forEach((user, granted) -> row.writeBytes(field(
-                4,
-                text(1, user),
-                text(2, hashes.getOrDefault(user, NO_PASSWORD_YET)),
-                joined(granted.stream().map(role -> text(3, role)).toArray(byte[][]::new)))));
-        roles.forEach((role, permissions) -> row.writeBytes(field(
-                5,
-                text(1, role),
-                joined(permissions.stream().map(one -> field(2, one)).toArray(byte[][]::new)))));
-        return row.toByteArray();
+        users.forEach((user, granted) -> row.addUsersBuilder()
+                .setName(user)
+                .setHashedPassword(hashes.getOrDefault(user, NO_PASSWORD_YET))
+                .addAllRoles(granted));
+        roles.forEach((role, permissions) -> row.addRolesBuilder().setName(role).addAllPermissions(permissions));
+        return row.build();
     }
 }

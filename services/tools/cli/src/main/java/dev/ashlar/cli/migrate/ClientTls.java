@@ -1,5 +1,6 @@
 package dev.ashlar.cli.migrate;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigInteger;
@@ -29,8 +30,6 @@ import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.FileTrouble;
 import dev.ashlar.client.http.Tls;
-
-import static dev.ashlar.common.protobuf.ProtoWriter.joined;
 
 /**
  * TLS settings for connecting to etcd: the trusted CA and the client certificate, from the same PEM files as etcdctl.
@@ -123,5 +122,11 @@ record ClientTls(SSLContext context, X509TrustManager trust) {
         byte[] signed = BigInteger.valueOf(content.length).toByteArray();
         byte[] length = Arrays.copyOfRange(signed, signed[0] == 0 ? 1 : 0, signed.length);
         return joined(new byte[] {(byte) tag, (byte) (0x80 | length.length)}, length, content);
+    }
+
+    private static byte[] joined(byte[]... parts) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        Arrays.stream(parts).forEach(all::writeBytes);
+        return all.toByteArray();
     }
 }

@@ -17,24 +17,39 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Empty;
+import com.google.protobuf.MessageLite;
+
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.migrate.Grpc.StatusException;
 import dev.ashlar.cli.output.ValuePreview;
-import dev.ashlar.common.protobuf.ProtoReader;
+import dev.ashlar.etcd.proto.AuthRoleGetRequest;
+import dev.ashlar.etcd.proto.AuthRoleGetResponse;
+import dev.ashlar.etcd.proto.AuthRoleListResponse;
+import dev.ashlar.etcd.proto.AuthStatusResponse;
+import dev.ashlar.etcd.proto.AuthUserGetRequest;
+import dev.ashlar.etcd.proto.AuthUserGetResponse;
+import dev.ashlar.etcd.proto.AuthUserListResponse;
+import dev.ashlar.etcd.proto.AuthenticateRequest;
+import dev.ashlar.etcd.proto.AuthenticateResponse;
+import dev.ashlar.etcd.proto.Event;
+import dev.ashlar.etcd.proto.LeaseLeasesResponse;
+import dev.ashlar.etcd.proto.LeaseStatus;
+import dev.ashlar.etcd.proto.LeaseTimeToLiveRequest;
+import dev.ashlar.etcd.proto.LeaseTimeToLiveResponse;
+import dev.ashlar.etcd.proto.Permission;
+import dev.ashlar.etcd.proto.RangeRequest;
+import dev.ashlar.etcd.proto.RangeResponse;
+import dev.ashlar.etcd.proto.ResponseHeader;
+import dev.ashlar.etcd.proto.StatusResponse;
+import dev.ashlar.etcd.proto.WatchRequest;
+import dev.ashlar.etcd.proto.WatchResponse;
 
-import static dev.ashlar.common.protobuf.ProtoWriter.field;
-import static dev.ashlar.common.protobuf.ProtoWriter.flag;
-import static dev.ashlar.common.protobuf.ProtoWriter.joined;
-import static dev.ashlar.common.protobuf.ProtoWriter.number;
-import static dev.ashlar.common.protobuf.ProtoWriter.text;
-
-/**
- * Reads from etcd 3.4 or later through its gRPC API. Every call only reads, so it is retried until the timeout. The
- * field numbers are those of etcd.proto.
- */
+/** Reads from etcd 3.4 or later through its gRPC API. Every call only reads, so it is retried until the timeout. */
 final class EtcdSource implements Source {
-    private static final byte[] ZERO = {0};
+    private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
     private static final long RETRY_MS = 250;
 
     /**
@@ -71,12 +86,12 @@ final class EtcdSource implements Source {
 
     @Override
     public long clusterId() throws InterruptedException {
-        return retried(() -> header(0).number(1));
+        return retried(() -> header(0).getClusterId());
     }
 
     @Override
     public long revision() throws InterruptedException {
-        return retried(() -> header(0).number(3));
+        return retried(() -> header(0).getRevision());
     }
 
     @Override
@@ -86,23 +101,23 @@ final class EtcdSource implements Source {
 
     @Override
     public Optional<Long> keyCount(long revision) throws InterruptedException {
-        byte[] request = joined(field(1, ZERO), field(2, ZERO), number(4, revision), flag(9, true));
-        return retried(() -> unlessCompacted(() -> call("KV/Range", request).number(4)));
+        RangeRequest.Builder count = keyAt(ZERO, revision).setRangeEnd(ZERO).setCountOnly(true);
+        return retried(() -> unlessCompacted(() -> read(count).getCount()));
     }
 
     @Override
     public long databaseBytes() throws InterruptedException {
-        return retried(() -> call("Maintenance/Status").number(9));
+        return retried(
+                () -> StatusResponse.parseFrom(call("Maintenance/Status")).getDbSizeInUse());
     }
 
     /**
      * Fetches etcd's response header (cluster ID and revision) with the cheapest request, a count of one key. Fails if
      * the cluster ID differs from the one seen before.
      */
-    private ProtoReader header(long revision) throws IOException {
-        ProtoReader header = call("KV/Range", field(1, ZERO), number(4, revision), flag(9, true))
-                .message(1);
-        long id = header.number(1);
+    private ResponseHeader header(long revision) throws IOException {
+        ResponseHeader header = read(keyAt(ZERO, revision).setCountOnly(true)).getHeader();
+        long id = header.getClusterId();
         if (clusterId.orElse(id) != id) {
             throw new CliException(
                     ExitCode.REFUSED,
@@ -122,13 +137,14 @@ final class EtcdSource implements Source {
         List<KeyValue> page = new ArrayList<>();
         long pageBytes = 0;
         while (pageBytes < PAGE_BYTES && page.size() < PAGE_KEYS) {
-            ProtoReader response = range(page.isEmpty() ? last : page.getLast().key(), revision);
+            RangeResponse response =
+                    range(page.isEmpty() ? last : page.getLast().key(), revision);
             List<KeyValue> keys = keysIn(response);
             long bytes = keys.stream().mapToLong(KeyValue::bytes).sum();
             page.addAll(keys);
             pageBytes += bytes;
-            if (response.flag(3)) {
-                bounds.wasFull(bytes, response.number(4));
+            if (response.getMore()) {
+                bounds.wasFull(bytes, response.getCount());
             } else if (!bounds.widen()) {
                 return new Page(page, true);
             }
@@ -136,14 +152,11 @@ final class EtcdSource implements Source {
         return new Page(page, false);
     }
 
-    private ProtoReader range(byte[] last, long revision) throws IOException {
+    private RangeResponse range(byte[] last, long revision) throws IOException {
         try {
-            return call(
-                    "KV/Range",
-                    field(1, last, ZERO),
-                    field(2, bounds.end(last)),
-                    number(3, bounds.limit()),
-                    number(4, revision));
+            return read(keyAt(ByteString.copyFrom(last).concat(ZERO), revision)
+                    .setRangeEnd(ByteString.copyFrom(bounds.end(last)))
+                    .setLimit(bounds.limit()));
         } catch (IOException failed) {
             boolean mayBeTooLarge = failed instanceof Grpc.TooLargeException
                     || failed instanceof InterruptedIOException
@@ -155,30 +168,35 @@ final class EtcdSource implements Source {
         }
     }
 
-    private static List<KeyValue> keysIn(ProtoReader range) throws IOException {
-        List<KeyValue> keys = new ArrayList<>();
-        for (ProtoReader key : range.messages(2)) {
-            keys.add(KeyValue.read(key));
-        }
-        return keys;
+    private static RangeRequest.Builder keyAt(ByteString key, long revision) {
+        return RangeRequest.newBuilder().setKey(key).setRevision(revision);
+    }
+
+    private RangeResponse read(RangeRequest.Builder request) throws IOException {
+        return RangeResponse.parseFrom(call("KV/Range", request.build()));
+    }
+
+    private static List<KeyValue> keysIn(RangeResponse range) {
+        return range.getKvsList().stream().map(KeyValue::of).toList();
     }
 
     @Override
     public Optional<List<KeyValue>> replacedBy(List<Change> batch) throws InterruptedException {
-        List<Callable<ProtoReader>> reads = new ArrayList<>();
+        List<Callable<RangeResponse>> reads = new ArrayList<>();
         for (Change change : batch) {
-            byte[] request =
-                    joined(field(1, change.key().key()), number(4, change.key().modRevision() - 1));
-            reads.add(() -> grpc.call("etcdserverpb.KV/Range", token, request));
+            KeyValue changed = change.key();
+            RangeRequest request = keyAt(ByteString.copyFrom(changed.key()), changed.modRevision() - 1)
+                    .build();
+            reads.add(() -> RangeResponse.parseFrom(grpc.call("etcdserverpb.KV/Range", token, request)));
         }
         return retried(() -> unlessCompacted(() -> readConcurrently(reads)));
     }
 
-    private List<KeyValue> readConcurrently(List<Callable<ProtoReader>> reads)
+    private List<KeyValue> readConcurrently(List<Callable<RangeResponse>> reads)
             throws IOException, InterruptedException {
         loginIfNeeded();
         List<KeyValue> keys = new ArrayList<>();
-        for (Future<ProtoReader> read : readers.invokeAll(reads)) {
+        for (Future<RangeResponse> read : readers.invokeAll(reads)) {
             try {
                 keys.addAll(keysIn(read.get()));
             } catch (ExecutionException failed) {
@@ -194,8 +212,9 @@ final class EtcdSource implements Source {
      */
     @Override
     public Watch watch(long fromRevision) {
-        byte[] create = field(1, field(1, ZERO), field(2, ZERO), number(3, fromRevision));
-        Grpc.Stream responses = grpc.stream("etcdserverpb.Watch/Watch", token, create);
+        WatchRequest.Builder request = WatchRequest.newBuilder();
+        request.getCreateRequestBuilder().setKey(ZERO).setRangeEnd(ZERO).setStartRevision(fromRevision);
+        Grpc.Stream responses = grpc.stream("etcdserverpb.Watch/Watch", token, request.build());
         return new Watch() {
             @Override
             public Changes next() throws IOException {
@@ -216,33 +235,30 @@ final class EtcdSource implements Source {
     }
 
     private static Changes changes(Grpc.Piece piece) throws IOException {
-        ProtoReader response = piece.fields();
-        if (response.flag(4) || response.flag(5)) {
+        WatchResponse response = WatchResponse.parseFrom(piece.fields());
+        boolean isCompacted = response.getCompactRevision() != 0;
+        if (response.getCanceled() || isCompacted) {
             throw new IOException(
-                    "etcd has canceled the watch: " + (response.flag(5) ? "compacted" : response.text(6)));
+                    "etcd has canceled the watch: " + (isCompacted ? "compacted" : response.getCancelReason()));
         }
         List<Change> changes = new ArrayList<>();
-        for (ProtoReader event : response.messages(11)) {
-            changes.add(new Change(event.flag(1), KeyValue.read(event.message(2))));
+        for (Event event : response.getEventsList()) {
+            changes.add(new Change(event.getType() == Event.EventType.DELETE, KeyValue.of(event.getKv())));
         }
         return new Changes(changes, piece.endsMessage());
     }
 
     @Override
     public List<Long> leases() throws InterruptedException {
-        return retried(() -> {
-            List<Long> ids = new ArrayList<>();
-            for (ProtoReader lease : call("Lease/LeaseLeases").messages(2)) {
-                ids.add(lease.number(1));
-            }
-            return ids;
-        });
+        LeaseLeasesResponse response = retried(() -> LeaseLeasesResponse.parseFrom(call("Lease/LeaseLeases")));
+        return response.getLeasesList().stream().map(LeaseStatus::getID).toList();
     }
 
     @Override
     public OptionalLong grantedTtlS(long lease) throws InterruptedException {
-        long ttlS =
-                retried(() -> call("Lease/LeaseTimeToLive", number(1, lease)).number(4));
+        MessageLite request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
+        long ttlS = retried(() -> LeaseTimeToLiveResponse.parseFrom(call("Lease/LeaseTimeToLive", request)))
+                .getGrantedTTL();
         return ttlS > 0 ? OptionalLong.of(ttlS) : OptionalLong.empty();
     }
 
@@ -250,16 +266,20 @@ final class EtcdSource implements Source {
     public Accounts accounts() throws InterruptedException {
         return retried(() -> {
             Map<String, List<String>> users = new LinkedHashMap<>();
-            for (String user : call("Auth/UserList").texts(2)) {
-                users.put(user, call("Auth/UserGet", text(1, user)).texts(2));
+            byte[] userList = call("Auth/UserList");
+            for (String name : AuthUserListResponse.parseFrom(userList).getUsersList()) {
+                byte[] user = call(
+                        "Auth/UserGet",
+                        AuthUserGetRequest.newBuilder().setName(name).build());
+                users.put(name, AuthUserGetResponse.parseFrom(user).getRolesList());
             }
-            Map<String, List<byte[]>> roles = new LinkedHashMap<>();
-            for (String role : call("Auth/RoleList").texts(2)) {
-                roles.put(
-                        role,
-                        call("Auth/RoleGet", text(1, role)).messages(2).stream()
-                                .map(ProtoReader::bytes)
-                                .toList());
+            Map<String, List<Permission>> roles = new LinkedHashMap<>();
+            byte[] roleList = call("Auth/RoleList");
+            for (String name : AuthRoleListResponse.parseFrom(roleList).getRolesList()) {
+                byte[] role = call(
+                        "Auth/RoleGet",
+                        AuthRoleGetRequest.newBuilder().setRole(name).build());
+                roles.put(name, AuthRoleGetResponse.parseFrom(role).getPermList());
             }
             return new Accounts(users.containsKey(Accounts.ROOT) && isAuthEnabled(), users, roles);
         });
@@ -267,7 +287,7 @@ final class EtcdSource implements Source {
 
     private boolean isAuthEnabled() throws IOException {
         try {
-            return call("Auth/AuthStatus").flag(2);
+            return AuthStatusResponse.parseFrom(call("Auth/AuthStatus")).getEnabled();
         } catch (StatusException failed) {
             if (failed.code() != StatusException.UNIMPLEMENTED) {
                 throw failed;
@@ -287,9 +307,13 @@ final class EtcdSource implements Source {
 
     /** Logs in to etcd and returns the auth token; empty if authentication is not enabled. */
     private Optional<String> login(String user, String password) throws IOException {
+        MessageLite request = AuthenticateRequest.newBuilder()
+                .setName(user)
+                .setPassword(password)
+                .build();
         try {
-            return Optional.of(grpc.call("etcdserverpb.Auth/Authenticate", "", joined(text(1, user), text(2, password)))
-                    .text(2));
+            byte[] response = grpc.call("etcdserverpb.Auth/Authenticate", "", request);
+            return Optional.of(AuthenticateResponse.parseFrom(response).getToken());
         } catch (StatusException refused) {
             if (says(refused, "authentication is not enabled")) {
                 return Optional.empty();
@@ -311,9 +335,14 @@ final class EtcdSource implements Source {
         }
     }
 
-    private ProtoReader call(String method, byte[]... fields) throws IOException {
+    /** Calls a method whose request has no fields. */
+    private byte[] call(String method) throws IOException {
+        return call(method, Empty.getDefaultInstance());
+    }
+
+    private byte[] call(String method, MessageLite request) throws IOException {
         loginIfNeeded();
-        ProtoReader response = grpc.call("etcdserverpb." + method, token, joined(fields));
+        byte[] response = grpc.call("etcdserverpb." + method, token, request);
         wasReached = true;
         return response;
     }

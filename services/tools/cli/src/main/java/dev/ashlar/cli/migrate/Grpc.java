@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
+import com.google.protobuf.MessageLite;
 import okhttp3.Call;
 import okhttp3.ConnectionPool;
 import okhttp3.Headers;
@@ -21,8 +22,6 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 import okio.Buffer;
 import okio.BufferedSource;
-
-import dev.ashlar.common.protobuf.ProtoReader;
 
 /** A gRPC client for calls with one request, and one response or a stream of them. Calls may run concurrently. */
 final class Grpc implements AutoCloseable {
@@ -82,7 +81,7 @@ final class Grpc implements AutoCloseable {
      * A chunk of one protobuf message, cut between fields, and whether it is the last chunk. A large message is read in
      * chunks so that it is never in memory as a whole.
      */
-    record Piece(ProtoReader fields, boolean endsMessage) {}
+    record Piece(byte[] fields, boolean endsMessage) {}
 
     private final URI server;
     private final OkHttpClient calls;
@@ -114,14 +113,15 @@ final class Grpc implements AutoCloseable {
     }
 
     /**
-     * Makes a unary call and returns its response.
+     * Makes a unary call and returns its encoded response.
      *
      * @param method such as {@code etcdserverpb.KV/Range}
      * @param token etcd's auth token; empty for none
      */
-    ProtoReader call(String method, String token, byte[] request) throws IOException {
-        try (Stream responses = new Stream(calls.newCall(request(method, token, request)), RESPONSE_BYTES_MAX)) {
-            ProtoReader response = responses.next().orElseThrow(() -> new IOException("the response is missing"));
+    byte[] call(String method, String token, MessageLite request) throws IOException {
+        try (Stream responses =
+                new Stream(calls.newCall(request(method, token, request.toByteArray())), RESPONSE_BYTES_MAX)) {
+            byte[] response = responses.next().orElseThrow(() -> new IOException("the response is missing"));
             if (responses.next().isPresent()) {
                 throw new IOException("there is more than one response");
             }
@@ -130,8 +130,8 @@ final class Grpc implements AutoCloseable {
     }
 
     /** Prepares a streaming call. The request is sent by the first {@link Stream#nextPiece}. */
-    Stream stream(String method, String token, byte[] request) {
-        return new Stream(streams.newCall(request(method, token, request)), STREAMED_BYTES_MAX);
+    Stream stream(String method, String token, MessageLite request) {
+        return new Stream(streams.newCall(request(method, token, request.toByteArray())), STREAMED_BYTES_MAX);
     }
 
     private Request request(String method, String token, byte[] message) {
@@ -170,14 +170,14 @@ final class Grpc implements AutoCloseable {
         }
 
         /** Waits for the next response; empty when the call has ended without an error. */
-        private Optional<ProtoReader> next() throws IOException {
+        private Optional<byte[]> next() throws IOException {
             if (!beginMessage()) {
                 return Optional.empty();
             }
             if (unread > bytesMax) {
                 throw new TooLargeException(bytesMax);
             }
-            return Optional.of(new ProtoReader(body().readByteArray(unread)));
+            return Optional.of(body().readByteArray(unread));
         }
 
         /**
@@ -202,7 +202,7 @@ final class Grpc implements AutoCloseable {
                 body().readFully(fields, length);
             }
             unread -= fields.size();
-            return Optional.of(new Piece(new ProtoReader(fields.readByteArray()), unread == 0));
+            return Optional.of(new Piece(fields.readByteArray(), unread == 0));
         }
 
         private long copyVarint(Buffer to) throws IOException {

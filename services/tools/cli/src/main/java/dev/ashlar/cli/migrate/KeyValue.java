@@ -1,36 +1,34 @@
 package dev.ashlar.cli.migrate;
 
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
 
-import dev.ashlar.cli.output.ValuePreview;
-import dev.ashlar.common.protobuf.ProtoReader;
+import com.google.protobuf.ByteString;
 
-import static dev.ashlar.common.protobuf.ProtoWriter.field;
-import static dev.ashlar.common.protobuf.ProtoWriter.joined;
-import static dev.ashlar.common.protobuf.ProtoWriter.number;
+import dev.ashlar.cli.output.ValuePreview;
+import dev.ashlar.etcd.proto.KeyValueOrBuilder;
 
 /** A version of a key: the message {@code KeyValue} of etcd's API. */
 record KeyValue(byte[] key, long createRevision, long modRevision, long version, byte[] value, long lease) {
-    static KeyValue read(ProtoReader message) throws IOException {
+    static KeyValue of(KeyValueOrBuilder message) {
         return new KeyValue(
-                message.bytes(1),
-                message.number(2),
-                message.number(3),
-                message.number(4),
-                message.bytes(5),
-                message.number(6));
+                message.getKey().toByteArray(),
+                message.getCreateRevision(),
+                message.getModRevision(),
+                message.getVersion(),
+                message.getValue().toByteArray(),
+                message.getLease());
     }
 
-    byte[] encoded() {
-        return joined(
-                field(1, key),
-                number(2, createRevision),
-                number(3, modRevision),
-                number(4, version),
-                field(5, value),
-                number(6, lease));
+    dev.ashlar.etcd.proto.KeyValue message() {
+        return dev.ashlar.etcd.proto.KeyValue.newBuilder()
+                .setKey(ByteString.copyFrom(key))
+                .setCreateRevision(createRevision)
+                .setModRevision(modRevision)
+                .setVersion(version)
+                .setValue(ByteString.copyFrom(value))
+                .setLease(lease)
+                .build();
     }
 
     int bytes() {

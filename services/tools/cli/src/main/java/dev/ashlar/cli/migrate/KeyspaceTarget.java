@@ -1,12 +1,13 @@
 package dev.ashlar.cli.migrate;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+
+import com.google.protobuf.ByteString;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
@@ -16,33 +17,19 @@ import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
-import dev.ashlar.common.protobuf.KeyspaceSetup;
-import dev.ashlar.common.protobuf.ProtoReader;
+import dev.ashlar.etcd.proto.AuthRow;
+import dev.ashlar.etcd.proto.CopyPosition;
+import dev.ashlar.etcd.proto.CopyProgress;
+import dev.ashlar.etcd.proto.CopyStatus;
+import dev.ashlar.etcd.proto.CopyStep;
+import dev.ashlar.etcd.proto.CopyStep.Kind;
+import dev.ashlar.etcd.proto.Event.EventType;
+import dev.ashlar.etcd.proto.KeyspaceSetup;
 
-import static dev.ashlar.common.protobuf.ProtoWriter.field;
-import static dev.ashlar.common.protobuf.ProtoWriter.flag;
-import static dev.ashlar.common.protobuf.ProtoWriter.joined;
-import static dev.ashlar.common.protobuf.ProtoWriter.number;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/**
- * The target keyspace of a migration, accessed through {@code POST /v1/keyspaces/{name}/copy}. This class encodes and
- * decodes the protobuf bodies by field number; see {@code CopyStep} and {@code CopyStatus} in state.proto.
- */
+/** The target keyspace of a migration, accessed through {@code POST /v1/keyspaces/{name}/copy}. */
 final class KeyspaceTarget implements Target {
-    /**
-     * The operations that a migration can request on its target keyspace. Do not reorder them: their ordinals are sent
-     * as the values of {@code CopyStep.Kind} in state.proto.
-     */
-    private enum Kind {
-        STATUS,
-        BEGIN,
-        WRITE,
-        READ,
-        CUTOVER,
-        DISCARD
-    }
-
     private static final Position NO_POSITION = new Position(0, 0);
 
     private final ApiClient stores;
@@ -62,7 +49,7 @@ final class KeyspaceTarget implements Target {
 
     @Override
     public Status status(long source) throws InterruptedException {
-        Answer response = stores.send(step(Kind.STATUS, source, NO_POSITION));
+        Answer response = stores.send(call(step(Kind.STATUS, source, NO_POSITION)));
         if (Problem.isNotFound(response)) {
             return new Status(State.MISSING, new Progress(0, 0, NO_POSITION, new byte[0]), 1, 0, 0);
         }
@@ -88,7 +75,7 @@ final class KeyspaceTarget implements Target {
             throw Problem.of(response);
         }
         try {
-            return Optional.of(KeyspaceSetup.read(new ProtoReader(response.body())));
+            return Optional.of(KeyspaceSetup.parseFrom(response.body()));
         } catch (IOException malformed) {
             throw notUnderstood(response);
         }
@@ -101,39 +88,34 @@ final class KeyspaceTarget implements Target {
 
     @Override
     public Status begin(long source, long base) throws InterruptedException {
-        return status(stores.ask(step(Kind.BEGIN, source, new Position(base, 0))));
+        return status(run(step(Kind.BEGIN, source, new Position(base, 0))));
     }
 
     @Override
     public Status write(long source, Position at, Part part) throws InterruptedException {
-        ByteArrayOutputStream rows = new ByteArrayOutputStream();
-        part.keys().forEach(key -> rows.writeBytes(field(4, key.encoded())));
-        part.changes()
-                .forEach(change -> rows.writeBytes(field(
-                        6, flag(1, change.isDeletion()), field(2, change.key().encoded()))));
-        part.leases().forEach((id, ttlS) -> rows.writeBytes(field(8, number(1, id), number(2, ttlS))));
-        return status(stores.ask(step(
-                Kind.WRITE, source, at, rows.toByteArray(), flag(5, part.advances()), flag(7, part.endsRevision()))));
+        CopyStep.Builder step =
+                step(Kind.WRITE, source, at).setAdvances(part.advances()).setEndsRevision(part.endsRevision());
+        part.keys().forEach(key -> step.addKeys(key.message()));
+        for (Source.Change change : part.changes()) {
+            step.addChangesBuilder()
+                    .setType(change.isDeletion() ? EventType.DELETE : EventType.PUT)
+                    .setKv(change.key().message());
+        }
+        part.leases().forEach((id, ttlS) -> step.addLeasesBuilder().setId(id).setTtlS(ttlS));
+        return status(run(step));
     }
 
     @Override
     public void clearLeases(long source, Position at) throws InterruptedException {
-        stores.ask(step(Kind.WRITE, source, at, flag(11, true)));
+        run(step(Kind.WRITE, source, at).setClearsLeases(true));
     }
 
     @Override
     public Page keysAfter(byte[] last) throws InterruptedException {
-        Answer response = stores.ask(step(Kind.READ, 0, NO_POSITION, field(10, last)));
-        try {
-            ProtoReader status = new ProtoReader(response.body());
-            List<KeyValue> keys = new ArrayList<>();
-            for (ProtoReader key : status.messages(7)) {
-                keys.add(KeyValue.read(key));
-            }
-            return new Page(progress(status.message(3)).position(), keys);
-        } catch (IOException malformed) {
-            throw notUnderstood(response);
-        }
+        CopyStatus status = parse(run(step(Kind.READ, 0, NO_POSITION).setAfter(ByteString.copyFrom(last))));
+        return new Page(
+                progress(status.getProgress()).position(),
+                status.getKeysList().stream().map(KeyValue::of).toList());
     }
 
     @Override
@@ -166,51 +148,64 @@ final class KeyspaceTarget implements Target {
     }
 
     @Override
-    public Status cutOver(long source, Position at, int leases, byte[] auth) throws InterruptedException {
-        return status(stores.ask(step(Kind.CUTOVER, source, at, field(9, auth), number(12, leases))));
+    public Status cutOver(long source, Position at, int leases, AuthRow auth) throws InterruptedException {
+        return status(run(step(Kind.CUTOVER, source, at).setAuth(auth).setLeaseCount(leases)));
     }
 
     @Override
     public Status discard(Progress copy) throws InterruptedException {
-        return status(stores.ask(step(Kind.DISCARD, copy.source(), new Position(copy.base(), 0))));
+        return status(run(step(Kind.DISCARD, copy.source(), new Position(copy.base(), 0))));
     }
 
-    private Call step(Kind kind, long source, Position position, byte[]... more) {
-        @SuppressWarnings("EnumOrdinal") // The ordinal is the protobuf enum number.
-        byte[] body = joined(
-                number(1, kind.ordinal()),
-                number(2, source),
-                field(3, number(1, position.revision()), number(2, position.changes())),
-                joined(more));
+    private static CopyStep.Builder step(Kind kind, long source, Position at) {
+        CopyStep.Builder step = CopyStep.newBuilder().setKind(kind).setSource(source);
+        step.getPositionBuilder().setRevision(at.revision()).setChanges(at.changes());
+        return step;
+    }
+
+    private Answer run(CopyStep.Builder step) throws InterruptedException {
+        return stores.ask(call(step));
+    }
+
+    private Call call(CopyStep.Builder step) {
+        byte[] body = step.build().toByteArray();
         return new Call("POST", path + "/copy", Map.of("Content-Type", "application/octet-stream"), Optional.of(body));
     }
 
-    @SuppressWarnings("EnumOrdinal") // The ordinal is the protobuf enum number.
-    private static Status status(Answer response) {
+    private static CopyStatus parse(Answer response) {
         try {
-            ProtoReader status = new ProtoReader(response.body());
-            long state = status.number(2);
-            if (state < 0 || state >= State.MISSING.ordinal()) {
-                throw notUnderstood(response);
-            }
-            return new Status(
-                    State.values()[(int) state],
-                    progress(status.message(3)),
-                    status.number(4),
-                    status.number(5),
-                    status.number(6));
+            return CopyStatus.parseFrom(response.body());
         } catch (IOException malformed) {
             throw notUnderstood(response);
         }
     }
 
-    private static Progress progress(ProtoReader progress) throws IOException {
-        ProtoReader position = progress.message(3);
+    private static Status status(Answer response) {
+        CopyStatus status = parse(response);
+        State state =
+                switch (status.getState()) {
+                    case IN_USE -> State.IN_USE;
+                    case EMPTY -> State.EMPTY;
+                    case COPYING -> State.COPYING;
+                    case DISCARDING -> State.DISCARDING;
+                    case CUT_OVER -> State.CUT_OVER;
+                    case UNRECOGNIZED -> throw notUnderstood(response);
+                };
+        return new Status(
+                state,
+                progress(status.getProgress()),
+                status.getKeyspaceRevision(),
+                status.getBytes(),
+                status.getQuotaBytes());
+    }
+
+    private static Progress progress(CopyProgress progress) {
+        CopyPosition at = progress.getPosition();
         return new Progress(
-                progress.number(1),
-                progress.number(2),
-                new Position(position.number(1), (int) position.number(2)),
-                progress.bytes(4));
+                progress.getSource(),
+                progress.getBase(),
+                new Position(at.getRevision(), at.getChanges()),
+                progress.getLastKey().toByteArray());
     }
 
     private static CliException notUnderstood(Answer response) {

@@ -19,6 +19,7 @@ import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.password.Passwords;
+import dev.ashlar.etcd.proto.AuthRow;
 
 /**
  * Migrates a running etcd into a keyspace.
@@ -229,7 +230,7 @@ public final class Migration implements AutoCloseable {
 
     private Status checkedTarget(long id) throws InterruptedException {
         Status status = target.status(id);
-        if (target.setup().filter(setup -> setup.clusterId() == id).isPresent()) {
+        if (target.setup().filter(setup -> setup.getClusterId() == id).isPresent()) {
             throw refused("--from is an address of this Ashlar cluster itself; nothing was changed. If you have started"
                     + " an etcd there, its port was taken: start it on another one.");
         }
@@ -257,7 +258,7 @@ public final class Migration implements AutoCloseable {
             throw refused("etcd requires logins, and so will the keyspace, but no user with the role root would have a"
                     + " password there. Give root one with --passwords.");
         }
-        if (accounts.encoded(hashes).length > Accounts.BYTES_MAX) {
+        if (accounts.row(hashes).getSerializedSize() > Accounts.BYTES_MAX) {
             throw refused("the users and roles of etcd exceed 1 MiB, the limit of a keyspace. Delete some, or grant"
                     + " ranges instead of single keys.");
         }
@@ -420,7 +421,7 @@ public final class Migration implements AutoCloseable {
         // Read etcd's leases and users as late as possible. Granting a lease or changing a user does not advance etcd's
         // revision, so the migration cannot detect such a change after this read.
         readLeases();
-        byte[] auth = checkedAccounts().encoded(hashes);
+        AuthRow auth = checkedAccounts().row(hashes);
         // A lease that expired just before readLeases() is not copied, so its keys would never expire in the keyspace.
         // Catch up with etcd again to copy the deletions of those keys.
         copier.catchUp();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 import dev.ashlar.cli.output.Size;
-import dev.ashlar.common.protobuf.KeyspaceSetup;
+import dev.ashlar.etcd.proto.KeyspaceSetup;
 
 /**
  * The result of checking whether etcd's clients will be able to use a keyspace after the migration.
@@ -34,7 +34,7 @@ public record Readiness(Optional<String> endpoint, boolean canConnect, boolean n
         List<String> warnings = connection(keyspace, setup);
         boolean canConnect = warnings.isEmpty();
         boolean isDefault = keyspace.equals("default");
-        boolean isDeclared = setup.isOnKubernetes() && !isDefault;
+        boolean isDeclared = setup.getOnKubernetes() && !isDefault;
 
         String quota = Math.max(SUGGESTED_QUOTA_MIB_MIN, 4 * (bytes >> 20)) + "MiB";
         String setQuota = isDeclared
@@ -49,12 +49,12 @@ public record Readiness(Optional<String> endpoint, boolean canConnect, boolean n
         // Expect free disk space of twice the data size, less what is already copied: RocksDB keeps a second copy of
         // the data while it compacts.
         long neededBytes = 2 * bytes - Math.min(bytes, status.bytes());
-        if (setup.spareBytes() < neededBytes) {
-            warnings.add("a store has " + Size.of(setup.spareBytes()) + " of disk space to spare and needs "
+        if (setup.getSpareBytes() < neededBytes) {
+            warnings.add("a store has " + Size.of(setup.getSpareBytes()) + " of disk space to spare and needs "
                     + Size.of(neededBytes) + "; full disks stop the writes of all keyspaces. Grow the volumes of all"
                     + " stores: see docs/operations/install.md#disks.");
         }
-        if (!setup.isCompacted()) {
+        if (!setup.getCompacted()) {
             warnings.add("the keyspace has no automatic compaction, so its history grows unless a client compacts it,"
                     + " as Kubernetes does. "
                     + (isDeclared
@@ -62,32 +62,32 @@ public record Readiness(Optional<String> endpoint, boolean canConnect, boolean n
                             : "Start the stores with ASHLAR_KEYSPACE_RETENTION=1h."));
         }
         return new Readiness(
-                Optional.of(setup.endpoint()).filter(url -> !url.isEmpty()),
+                Optional.of(setup.getEndpoint()).filter(url -> !url.isEmpty()),
                 canConnect,
-                setup.needsToken(),
+                setup.getNeedsToken(),
                 List.copyOf(warnings));
     }
 
     private static List<String> connection(String keyspace, KeyspaceSetup setup) {
         List<String> warnings = new ArrayList<>();
-        if (setup.endpoint().isEmpty()) {
+        if (setup.getEndpoint().isEmpty()) {
             warnings.add("etcd's API is off, so no client of etcd can connect. "
-                    + (setup.isOnKubernetes()
+                    + (setup.getOnKubernetes()
                             ? "Add components/etcd to the stores' overlay and push (Helm: --set etcd.enabled=true)."
                                     + " The stores restart one by one."
                             : "Restart the stores with a free port in ASHLAR_ETCD_PORT, or run `ashlar dev --etcd`."));
         }
-        if (!setup.unknownHost().isEmpty()) {
-            warnings.add("clients select the keyspace by the host name " + setup.unknownHost()
-                    + (setup.isOnKubernetes() && !keyspace.equals("default")
+        if (!setup.getUnknownHost().isEmpty()) {
+            warnings.add("clients select the keyspace by the host name " + setup.getUnknownHost()
+                    + (setup.getOnKubernetes() && !keyspace.equals("default")
                             ? ", which has no Service. Add components/keyspaces to the stores' overlay. "
                                     + declare(keyspace)
                             : ". Make sure that it resolves to the stores, by DNS or the clients' /etc/hosts."));
         }
-        if (setup.needsToken() && !setup.hasToken()) {
+        if (setup.getNeedsToken() && !setup.getTokenExists()) {
             warnings.add("the cluster requires tokens, and only administrators have one for this keyspace. Run"
                     + " `gitops/components/auth/make-tokens secret CLIENT:write@" + keyspace
-                    + (setup.isOnKubernetes() ? " | sh`" : "`") + " for each client.");
+                    + (setup.getOnKubernetes() ? " | sh`" : "`") + " for each client.");
         }
         return warnings;
     }

@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import dev.ashlar.common.protobuf.KeyspaceSetup;
+import dev.ashlar.etcd.proto.AuthRow;
+import dev.ashlar.etcd.proto.KeyspaceSetup;
 
 /**
  * The Ashlar keyspace into which an etcd's data is migrated. The nested types mirror the messages {@code CopyStep} and
@@ -12,8 +13,8 @@ import dev.ashlar.common.protobuf.KeyspaceSetup;
  */
 interface Target {
     /**
-     * The migration state of a keyspace. The constants mirror the states of the protobuf message {@code CopyStatus}, in
-     * the same order; the additional {@code MISSING} means that the keyspace does not exist.
+     * The migration state of a keyspace. The constants mirror the states of the protobuf message {@code CopyStatus};
+     * the additional {@code MISSING} means that the keyspace does not exist.
      */
     enum State {
         IN_USE,
@@ -120,9 +121,9 @@ interface Target {
      *
      * @param at the position in etcd's history of the last change that the caller copied
      * @param leases the number of leases that the caller copied
-     * @param auth etcd's users and roles, to be stored in the keyspace; see {@link Accounts#encoded}
+     * @param auth etcd's users and roles, to be stored in the keyspace; see {@link Accounts#row}
      */
-    Status cutOver(long source, Position at, int leases, byte[] auth) throws InterruptedException;
+    Status cutOver(long source, Position at, int leases, AuthRow auth) throws InterruptedException;
 
     /**
      * Deletes one batch of the data that an unfinished migration left in the keyspace. Repeat the call until the

@@ -6,7 +6,7 @@
  * <p>The source is read through gRPC, which every etcd serves. etcd's JSON gateway is often unusable: it can be
  * switched off, it needs a server certificate that is also valid as a client certificate, and with authentication it
  * refuses every client certificate that has a common name. The JDK's HTTP client can neither read trailers nor start a
- * plaintext connection with HTTP/2, and grpc-java would bring Netty or Guava and generated classes into the native
- * executable. So the calls use OkHttp, and the few protobuf messages are encoded directly by field number.
+ * plaintext connection with HTTP/2, and grpc-java would bring Netty or Guava into the native executable. So the calls
+ * use OkHttp.
  */
 package dev.ashlar.cli.migrate;

@@ -1,16 +1,19 @@
 package dev.ashlar.bench.grpc;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
+import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.bench.load.Client;
 import dev.ashlar.bench.load.Payload;
-import dev.ashlar.common.protobuf.ProtoWriter;
+import dev.ashlar.bench.load.Workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 class GrpcPiecesTest {
     private static int status(String hex) {
@@ -39,40 +42,34 @@ class GrpcPiecesTest {
 
     @Test
     void putMessageIsTwoLengthDelimitedFields() {
-        byte[] value = new byte[300];
-        assertThat(Protobuf.putKey(new byte[] {'k'})).containsExactly(0x0a, 1, 'k');
-        assertThat(Protobuf.value(value)).hasSize(303).startsWith(0x12, 0xac, 0x02);
+        Calls calls = new Calls(Payload.of("k", 1, 2, 300, 1), Workload.PUT);
+        assertThat(calls.next(client(0)).request().toByteArray())
+                .hasSize(307)
+                .startsWith(0x0a, 2, 'k', '0', 0x12, 0xac, 0x02);
     }
 
     @Test
     void transactionComparesAndPutsTheKeysOfOneGroup() {
         Payload payload = Payload.grouped("b/", 2, 7, 1, 1);
-        TxnCalls calls = new TxnCalls(payload);
-        Client client = client(4);
-        ByteBuffer out = ByteBuffer.allocate(calls.messageBytes(client));
-        calls.encode(client, out);
-        assertThat(out.remaining()).isZero();
-        String hex = HexFormat.of().formatHex(out.array());
+        Calls.Call call = new Calls(payload, Workload.TXN).next(client(4));
+        String hex = HexFormat.of().formatHex(call.request().toByteArray());
         // Compare{GREATER, CREATE, "b/{01}0", create_revision 0}, as the first of three.
         String key = HexFormat.of().formatHex("b/{01}0".getBytes(StandardCharsets.US_ASCII));
-        assertThat(hex)
-                .startsWith("00" + "%08x".formatted(out.capacity() - 5) + "0a0f" + "08011001" + "1a07" + key + "2800");
+        assertThat(hex).startsWith("0a0f" + "08011001" + "1a07" + key + "2800");
         // RequestOp{put{key, value of one byte}}.
         assertThat(hex).contains("120e120c0a07" + key + "1201");
     }
 
     @Test
-    void lockMessagesHaveTheSizeThatWasAnnounced() {
-        LockCalls calls = new LockCalls(Payload.of("bench/", 100, 24, 1, 1));
+    void lockMessagesHaveTheSameSizeAtAnyTime() {
+        Calls calls = new Calls(Payload.of("bench/", 100, 24, 1, 1), Workload.LOCK);
         assertThat(calls.steps()).isEqualTo(4);
         Client client = client(99);
-        for (client.startNanos = -1;
-                client.startNanos < 1_000_000_000_000_000L;
-                client.startNanos += 400_000_000_000_000L) {
-            for (client.step = 0; client.step < calls.steps(); client.step++) {
-                ByteBuffer out = ByteBuffer.allocate(calls.messageBytes(client));
-                calls.encode(client, out);
-                assertThat(out.remaining()).isZero();
+        for (client.step = 0; client.step < calls.steps(); client.step++) {
+            int size = calls.next(client).request().getSerializedSize();
+            for (long nanos : new long[] {-1, 400_000_000_000_000L, 800_000_000_000_000L}) {
+                client.startNanos = nanos;
+                assertThat(calls.next(client).request().toByteArray()).hasSize(size);
             }
         }
     }
@@ -84,23 +81,25 @@ class GrpcPiecesTest {
     }
 
     @Test
-    void numberInAnAnswerIsFoundBehindOtherFields() {
-        byte[] header = ProtoWriter.field(1, ProtoWriter.number(2, 1), ProtoWriter.number(3, Long.MAX_VALUE));
-        byte[] holds = ProtoWriter.joined(header, ProtoWriter.number(2, 1), ProtoWriter.field(3, new byte[200]));
-        byte[] fails = ProtoWriter.joined(header, ProtoWriter.field(3, ProtoWriter.number(2, 1)));
-        assertThat(Protobuf.isSet(2, holds, 0, holds.length)).isTrue();
-        assertThat(Protobuf.isSet(2, fails, 0, fails.length)).isFalse();
-        assertThat(Protobuf.isSet(2, holds, 0, 3)).isFalse();
-        assertThat(Protobuf.isSet(2, holds, 5, 5)).isFalse();
+    void transactionSucceedsOnlyIfItsComparisonsHeld() throws IOException {
+        Calls calls = new Calls(Payload.grouped("b/", 2, 7, 1, 1), Workload.TXN);
+        Calls.Call txn = calls.next(client(0));
+        ByteString header = ByteString.fromHex("0a021001");
+
+        assertThat(calls.succeeded(txn, header.concat(ByteString.fromHex("1001"))))
+                .isTrue();
+        assertThat(calls.succeeded(txn, header)).isFalse();
+        assertThat(calls.succeeded(txn, ByteString.EMPTY)).isFalse();
+        assertThatIOException().isThrownBy(() -> calls.succeeded(txn, header.substring(0, 3)));
     }
 
     @Test
     void laterCallsReferToTheHeadersOfTheFirst() {
         RequestHeaders headers = new RequestHeaders("127.0.0.1:2379");
         ByteBuffer out = ByteBuffer.allocate(1024);
-        headers.encode(0, "/etcdserverpb.KV/Put", out);
+        headers.encode("/etcdserverpb.KV/Put", out);
         int first = out.position();
-        headers.encode(0, "/etcdserverpb.KV/Put", out.clear());
+        headers.encode("/etcdserverpb.KV/Put", out.clear());
         assertThat(first).isGreaterThan(60);
         // Inserted in this order: path, authority, content-type, te; the newest has index 62.
         byte[] second = new byte[out.flip().remaining()];

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
-import dev.ashlar.common.protobuf.KeyspaceSetup;
+import dev.ashlar.etcd.proto.AuthRow;
+import dev.ashlar.etcd.proto.KeyspaceSetup;
 
 import static dev.ashlar.cli.migrate.FakeEtcd.nameOf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,7 +29,13 @@ final class FakeKeyspace implements Target {
     boolean requiresLogins;
     long ownRevision = 1;
     long quotaBytes;
-    KeyspaceSetup setup = new KeyspaceSetup(99, true, "http://team-a.ashlar.svc:2379", "", false, false, 1 << 30, true);
+    KeyspaceSetup setup = KeyspaceSetup.newBuilder()
+            .setClusterId(99)
+            .setOnKubernetes(true)
+            .setEndpoint("http://team-a.ashlar.svc:2379")
+            .setSpareBytes(1 << 30)
+            .setCompacted(true)
+            .build();
     /** After so many more writes, one is applied and its response is lost for good. */
     int writesLeft = -1;
 
@@ -127,7 +134,7 @@ final class FakeKeyspace implements Target {
     }
 
     @Override
-    public Status cutOver(long source, Position at, int leaseCount, byte[] auth) {
+    public Status cutOver(long source, Position at, int leaseCount, AuthRow auth) {
         assertThat(leases).hasSize(leaseCount);
         assertThat(at).isEqualTo(progress.position());
         state = State.CUT_OVER;

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
+import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Terminal;
 import dev.ashlar.cli.migrate.Target.State;
-import dev.ashlar.common.protobuf.KeyspaceSetup;
+import dev.ashlar.etcd.proto.KeyspaceSetup;
+import dev.ashlar.etcd.proto.Permission;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -176,7 +178,10 @@ class MigrationTest {
 
     @Test
     void tooManyRolesAreRefusedBeforeTheCopy() {
-        etcd.accounts = new Accounts(false, Map.of(), Map.of("large", List.of(new byte[1 << 20])));
+        Permission large = Permission.newBuilder()
+                .setKey(ByteString.copyFrom(new byte[1 << 20]))
+                .build();
+        etcd.accounts = new Accounts(false, Map.of(), Map.of("large", List.of(large)));
 
         assertRefused("exceed 1 MiB");
         assertThat(keyspace.state).isEqualTo(State.MISSING);
@@ -314,7 +319,7 @@ class MigrationTest {
 
     @Test
     void theClusterItselfIsNoSource() {
-        etcd.id = keyspace.setup.clusterId();
+        etcd.id = keyspace.setup.getClusterId();
 
         assertRefused("this Ashlar cluster itself");
         assertThat(keyspace.state).isEqualTo(State.MISSING);
@@ -346,7 +351,13 @@ class MigrationTest {
 
     @Test
     void whatClientsWillLackIsListedByTheDryRunAndBeforeTheWritersStop() throws InterruptedException {
-        keyspace.setup = new KeyspaceSetup(99, true, "", "team-a.ashlar.svc", true, false, 10, false);
+        keyspace.setup = KeyspaceSetup.newBuilder()
+                .setClusterId(99)
+                .setOnKubernetes(true)
+                .setUnknownHost("team-a.ashlar.svc")
+                .setNeedsToken(true)
+                .setSpareBytes(10)
+                .build();
         String[] remedies = {
             "components/etcd",
             "has no Service",
