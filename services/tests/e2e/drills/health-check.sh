@@ -19,7 +19,8 @@ metadata:
 spec: {replicas: $replicas}
 status: {observedGeneration: $generation, readyReplicas: $replicas, currentRevision: $current, updateRevision: $update}
 Y
-  shown=$(argocd_cli admin settings resource-overrides health "$work/set.yaml" --argocd-cm-path "$work/argocd-cm.yaml" < /dev/null)
+  shown=$(argocd_cli admin settings resource-overrides health "$work/set.yaml" --argocd-cm-path "$work/argocd-cm.yaml" < /dev/null 2>&1) ||
+    die "the health check fails: $shown"
   [[ $shown =~ STATUS:\ $expected ]] || die "$reported $replicas $generation $current $update: expected $expected, got $shown"
 done << Y
 healthy     3 7 ours  ours  Healthy

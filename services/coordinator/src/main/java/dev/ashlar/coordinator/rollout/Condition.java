@@ -49,12 +49,14 @@ record Condition(Cause cause, String message) {
         message = Text.head(message, MESSAGE_CHARS_MAX);
     }
 
-    /** The condition that an earlier leader wrote. If none has led since the spec changed, the cluster was stopped. */
+    /** The condition that an earlier leader wrote. A release is one generation later, and a stop with a start two. */
     static Condition inherited(JsonNode coordinators) {
         Map<String, String> annotations = Resources.annotations(coordinators);
+        boolean isRecent = Stream.of(generation(coordinators), generation(coordinators) - 1)
+                .anyMatch(recent -> recent.toString().equals(annotations.get(GENERATION)));
         return Stream.of(Cause.values())
                 .filter(cause -> cause.word().equals(annotations.get(CAUSE)))
-                .filter(_ -> generation(coordinators).equals(annotations.get(GENERATION)))
+                .filter(_ -> isRecent)
                 .map(cause -> new Condition(cause, annotations.getOrDefault(MESSAGE, "")))
                 .findFirst()
                 .orElse(STARTING);
@@ -79,11 +81,11 @@ record Condition(Cause cause, String message) {
                 HEALTH, health(),
                 CAUSE, cause.word(),
                 MESSAGE, message,
-                GENERATION, generation(coordinators),
+                GENERATION, Long.toString(generation(coordinators)),
                 REVISION, revision);
     }
 
-    private static String generation(JsonNode set) {
-        return set.at("/metadata/generation").asText();
+    private static long generation(JsonNode set) {
+        return set.at("/metadata/generation").asLong();
     }
 }

@@ -50,6 +50,7 @@ public final class ConditionLoop {
     private final Thread thread = Thread.ofPlatform().daemon().name("condition").unstarted(this::run);
     private volatile Backups backups = Backups.NONE;
     private volatile Optional<String> warning = Optional.empty();
+    private volatile Optional<String> failure = Optional.empty();
     private Optional<ConditionRule> rule = Optional.empty();
     private long turns;
 
@@ -83,7 +84,8 @@ public final class ConditionLoop {
 
     /** Thread-safe. */
     public List<String> warnings() {
-        return Stream.concat(warning.stream(), backups.warnings().stream()).toList();
+        return Stream.concat(Stream.of(warning, failure).flatMap(Optional::stream), backups.warnings().stream())
+                .toList();
     }
 
     private void run() {
@@ -101,14 +103,15 @@ public final class ConditionLoop {
         try (KubernetesApi api = new KubernetesApi(vertx, environment, KubernetesApi.account(environment))) {
             while (true) {
                 turn(new Resources(api, json, "health"));
+                failure = Optional.empty();
                 Thread.sleep(PAUSE_MS);
             }
         } catch (IOException | RuntimeException failed) {
             String text = "health_unreported: Argo CD may show an outdated health: " + failed.getMessage();
-            if (!warning.equals(Optional.of(text))) {
+            if (!failure.equals(Optional.of(text))) {
                 LOG.warn(text, failed instanceof IOException ? null : failed);
             }
-            warning = Optional.of(text);
+            failure = Optional.of(text);
         }
     }
 
@@ -138,7 +141,8 @@ public final class ConditionLoop {
         if (own.isEmpty() || replicas(own.get()) == 0 || stores.isEmpty()) {
             rule = Optional.empty();
             warning = Optional.empty();
-            if (own.isPresent()) {
+            // Without coordinators the report is void already, and makes Argo CD wait for a new one after the start.
+            if (own.isPresent() && replicas(own.get()) > 0) {
                 resources.annotate(path, own.get(), Condition.ABSENT);
             }
             return;
@@ -151,8 +155,8 @@ public final class ConditionLoop {
         if (!condition.equals(before)) {
             LOG.infof("The cluster is %s. %s", condition.health(), condition.message());
         }
-        resources.annotate(path, own.get(), condition.annotations(own.get(), environment.get(POD_REVISION)));
         warning = condition.warning();
+        resources.annotate(path, own.get(), condition.annotations(own.get(), environment.get(POD_REVISION)));
     }
 
     private Facts facts(StatefulSets kubernetes, JsonNode stores, JsonNode own, Control.Seen seen, Condition before)

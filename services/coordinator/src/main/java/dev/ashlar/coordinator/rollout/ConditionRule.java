@@ -13,7 +13,7 @@ import dev.ashlar.coordinator.rollout.probe.KeysProbe.Keys;
  *
  * <ol>
  *   <li>Too few replicas in a StatefulSet are degraded at once, while the safe stop still keeps the quorum.
- *   <li>A cluster without shards is starting, or waits for its restore.
+ *   <li>A cluster without shards is starting, or waits for its restore. It has the time limits of an outage.
  *   <li>A shard without a quorum is degraded after {@link #GRACE_MS}. A start gets up to {@link #START_MS_MAX}.
  *   <li>The cluster serves once a store has confirmed that the keys are open.
  * </ol>
@@ -28,6 +28,11 @@ final class ConditionRule {
     private static final Condition AWAITING_RESTORE = new Condition(
             Cause.RESTORING,
             "The cluster serves no keys until its restore ends. See the log of the Job restore, or `ashlar status`.");
+
+    private static final Condition NO_SHARDS = new Condition(
+            Cause.NO_QUORUM,
+            "The coordinators know no shard. See `ashlar status`, and the stores' pods and logs. If the coordinators have"
+                    + " lost their disks, delete no claim: docs/operations/quorum-loss.md.");
 
     /** The replicas in a StatefulSet's spec, and the number that the cluster needs. */
     record Replicas(int wanted, int needed) {}
@@ -67,19 +72,21 @@ final class ConditionRule {
             last = Condition.STARTING;
             outageSinceMs = nowMs;
         }
-        if (facts.outages().isEmpty() || !hadOutage) {
+        boolean isForming = facts.seeding() == SeedState.FORMING;
+        boolean hasOutage = isForming || !facts.outages().isEmpty();
+        if (!hasOutage || !hadOutage) {
             outageSinceMs = nowMs;
         }
-        hadOutage = !facts.outages().isEmpty();
+        hadOutage = hasOutage;
         Optional<Condition> decided = tooFewPods(facts)
-                .or(() -> unformed(facts.seeding()))
-                .or(() -> facts.outages().isEmpty() ? ofKeys(facts.keys()) : starting(facts, nowMs));
+                .or(() -> ofSeeding(facts.seeding()))
+                .or(() -> hasOutage ? starting(facts, nowMs) : ofKeys(facts.keys()));
         if (decided.isPresent()) {
             last = decided.get();
             decidedMs = nowMs;
-        } else if (nowMs - decidedMs >= GRACE_MS && (!hadOutage || nowMs - outageSinceMs >= GRACE_MS)) {
-            last = hadOutage
-                    ? new Condition(Cause.NO_QUORUM, facts.outages().getFirst().message())
+        } else if (nowMs - decidedMs >= GRACE_MS && (!hasOutage || nowMs - outageSinceMs >= GRACE_MS)) {
+            last = hasOutage
+                    ? withoutQuorum(facts.outages())
                     : new Condition(
                             Cause.KEYS_UNKNOWN,
                             "No store tells the leading coordinator whether the keys are open. See `ashlar status`,"
@@ -108,9 +115,14 @@ final class ConditionRule {
         return Optional.empty();
     }
 
-    private static Optional<Condition> unformed(SeedState seeding) {
+    private static Condition withoutQuorum(List<Outage> outages) {
+        return outages.isEmpty()
+                ? NO_SHARDS
+                : new Condition(Cause.NO_QUORUM, outages.getFirst().message());
+    }
+
+    private static Optional<Condition> ofSeeding(SeedState seeding) {
         return switch (seeding) {
-            case FORMING -> Optional.of(Condition.STARTING);
             case WAITING, RECEIVING, STAGED -> Optional.of(AWAITING_RESTORE);
             case LOST ->
                 Optional.of(new Condition(
@@ -123,9 +135,11 @@ final class ConditionRule {
 
     private Optional<Condition> starting(Facts facts, long nowMs) {
         boolean hasNotServed = last.cause() == Cause.STARTING || last.equals(AWAITING_RESTORE);
-        boolean isExpected = facts.outages().stream()
-                .allMatch(outage -> (hasNotServed || (facts.isRolling() && outage.needsAllVoters()))
-                        && outage.mayEndByItself(facts.pods()));
+        boolean isExpected = facts.outages().isEmpty()
+                ? hasNotServed
+                : facts.outages().stream()
+                        .allMatch(outage -> (hasNotServed || (facts.isRolling() && outage.needsAllVoters()))
+                                && outage.mayEndByItself(facts.pods()));
         return Optional.of(hasNotServed ? last : Condition.STARTING)
                 .filter(_ -> isExpected && nowMs - outageSinceMs < START_MS_MAX);
     }

@@ -3,6 +3,7 @@ package dev.ashlar.coordinator.rollout;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.coordinator.control.Control;
 import dev.ashlar.coordinator.membership.ShardHealth;
 import dev.ashlar.coordinator.rollout.verdict.PodSample;
@@ -15,9 +16,10 @@ import dev.ashlar.coordinator.state.ShardRecord;
  *
  * @param voters the stores of its voters
  * @param lost those that have lost the voter's disk
+ * @param full those whose disk is full
  * @param isNew whether none of its replicas has been created yet
  */
-record Outage(int shard, List<String> voters, List<String> lost, boolean isNew) {
+record Outage(int shard, List<String> voters, List<String> lost, List<String> full, boolean isNew) {
     static List<Outage> of(Control.Seen seen) {
         List<Outage> outages = new ArrayList<>();
         for (ShardRecord shard : seen.state().shards().values()) {
@@ -30,8 +32,14 @@ record Outage(int shard, List<String> voters, List<String> lost, boolean isNew) 
                                 .filter(store -> store.presence() != Presence.LOST)
                                 .isEmpty())
                         .toList();
+                List<ReplicaRecord> full = shard.voters().stream()
+                        .filter(voter -> seen.observed()
+                                .store(voter.store())
+                                .filter(store -> store.alarms().contains(Alarms.DISK_FULL))
+                                .isPresent())
+                        .toList();
                 boolean isNew = shard.voters().stream().noneMatch(ReplicaRecord::created);
-                outages.add(new Outage(shard.shard(), stores(shard.voters()), stores(lost), isNew));
+                outages.add(new Outage(shard.shard(), stores(shard.voters()), stores(lost), stores(full), isNew));
             }
         }
         return outages;
@@ -71,8 +79,12 @@ record Outage(int shard, List<String> voters, List<String> lost, boolean isNew) 
             return cause + ": the data on " + String.join(", ", lost) + " is lost. Keep the other claims, and recover"
                     + " from them or restore a backup: docs/operations/quorum-loss.md.";
         }
+        if (!full.isEmpty()) {
+            return cause + ": no disk space is left on " + String.join(", ", full) + ". Raise ashlar.dev/disk-size:"
+                    + " docs/operations/runbook.md#a-disk-is-full.";
+        }
         return cause + ". Bring a majority of " + String.join(", ", voters) + " back with their disks; `ashlar status`"
                 + " names the faults. If the fix changes the stores' pods, an automatic rollout needs a raised "
-                + RolloutSettings.MODE + "-skip.";
+                + RolloutSettings.MODE + "-skip, and a partitioned one the partition 0.";
     }
 }

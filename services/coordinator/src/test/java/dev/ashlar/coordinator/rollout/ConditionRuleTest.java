@@ -34,7 +34,7 @@ class ConditionRuleTest {
         "FORMED,    MIGRATING,       progressing, RESTORING",
         "FORMED,    KEYSPACE_CLOSED, progressing, RESTORING",
         "FORMED,    UNKNOWN,         progressing, KEYS_UNKNOWN",
-        "FORMING,   UNKNOWN,         progressing, STARTING",
+        "FORMING,   UNKNOWN,         degraded,    NO_QUORUM",
         "WAITING,   UNKNOWN,         progressing, RESTORING",
         "RECEIVING, UNKNOWN,         progressing, RESTORING",
         "COPYING,   CLOSED,          progressing, RESTORING",
@@ -76,6 +76,25 @@ class ConditionRuleTest {
 
         assertThat(after(START_MS_MAX, slow)).isEqualTo(Condition.STARTING);
         assertThat(after(GRACE_MS, slow).cause()).isEqualTo(Cause.NO_QUORUM);
+    }
+
+    @Test
+    void onlyANewClusterGetsTimeToForm() {
+        Facts forming = keys(SeedState.FORMING, Keys.UNKNOWN);
+        assertThat(after(GRACE_MS, forming).message()).contains("know no shard");
+
+        rule = new ConditionRule(Condition.STARTING, nowMs);
+        assertThat(after(START_MS_MAX, forming)).isEqualTo(Condition.STARTING);
+        assertThat(after(GRACE_MS, forming).health()).isEqualTo("degraded");
+    }
+
+    @Test
+    void fullDisksHaveTheirOwnCure() {
+        List<String> stores = List.of("store-0", "store-1", "store-2");
+
+        assertThat(new Outage(0, stores, List.of(), stores, false).message())
+                .contains("disk-size")
+                .doesNotContain("skip");
     }
 
     @Test
@@ -131,6 +150,9 @@ class ConditionRuleTest {
         rule = new ConditionRule(Condition.inherited(set), nowMs);
         assertThat(after(0, down)).isEqualTo(written);
 
+        set.withObject("/metadata").put("generation", 5);
+        assertThat(Condition.inherited(set)).isEqualTo(written);
+
         set.withObject("/metadata").put("generation", 6);
         assertThat(Condition.inherited(set)).isEqualTo(Condition.STARTING);
     }
@@ -152,7 +174,7 @@ class ConditionRuleTest {
         List<Pod> pods = IntStream.range(0, states.size())
                 .mapToObj(i -> new Pod(i, "uid", "r", states.get(i), 0, "", false, false, "", "", Map.of()))
                 .toList();
-        Outage outage = new Outage(0, pods.stream().map(Pod::name).toList(), List.of(lost), false);
+        Outage outage = new Outage(0, pods.stream().map(Pod::name).toList(), List.of(lost), List.of(), false);
         return new Facts(ENOUGH, ENOUGH, SeedState.FORMED, List.of(outage), pods, isRolling, Keys.UNKNOWN);
     }
 }
