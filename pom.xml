@@ -33,10 +33,10 @@
 
     <quarkus.version>3.33.2</quarkus.version>
     <!--
-      Security fixes ahead of Quarkus' BOM; delete these with the next update of Quarkus. Netty 4.1.136 and later change
-      methods that Quarkus 3.33.2 substitutes in native images.
+      Security fixes ahead of Quarkus' BOM; delete these with the next update of Quarkus, and with them the class
+      WithoutOpenSsl, which adapts native images to this Netty.
     -->
-    <netty.version>4.1.135.Final</netty.version>
+    <netty.version>4.1.141.Final</netty.version>
     <jackson.version>2.21.9</jackson.version>
     <micrometer.version>1.16.9</micrometer.version>
     <snakeyaml.version>2.7</snakeyaml.version>
