@@ -196,12 +196,15 @@ class Ashlar(Cluster):
         self.command = [options.ashlar, "dev", "--etcd", "--port-offset", str(options.offset), "--data", str(self.data)]
         self.command += ["--stores", str(stores), "--coordinators", str(coordinators)]
         self.command += ["--native"] if options.native else []
+        # Otherwise a native `ashlar` starts the servers of the working directory's checkout.
+        self.environment = {"ASHLAR_HOME": options.home} if "home" in options else {}
         self.dev: subprocess.Popen[bytes] | None = None
 
     def spawn(self, **settings: str) -> None:
         """Starts the processes with these environment variables, and does not wait for them."""
         with (self.folder / "dev.log").open("w") as output:
-            self.dev = subprocess.Popen(self.command, env=os.environ | settings, stdout=output, stderr=output)
+            environment = os.environ | self.environment | settings
+            self.dev = subprocess.Popen(self.command, env=environment, stdout=output, stderr=output)
 
     def ended(self) -> list[str]:
         """A message for each process that has ended."""

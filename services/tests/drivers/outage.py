@@ -244,14 +244,14 @@ def new_cluster(system: str, options: argparse.Namespace, folder: Path) -> Ashla
 
 
 def options_of_last_release(parser: argparse.ArgumentParser, options: argparse.Namespace) -> argparse.Namespace:
-    """The same options, with the same kind of `ashlar` command from the other checkout."""
+    """The same options, with the same kind of `ashlar` command and the servers from the other checkout."""
     command = Path(options.ashlar).resolve()
     if options.cli or options.limit_memory or not command.is_relative_to(clusters.ROOT):
         parser.error("--last-release needs an --ashlar of this checkout, and neither --cli nor --limit-memory")
     released = options.last_release.resolve() / command.relative_to(clusters.ROOT)
     if not released.is_file():
         parser.error(f"{released} does not exist: build it, or choose another --ashlar")
-    return argparse.Namespace(**vars(options) | {"ashlar": str(released)})
+    return argparse.Namespace(**vars(options) | {"ashlar": str(released), "home": str(options.last_release.resolve())})
 
 
 def main(work: Path) -> None:
