@@ -12,7 +12,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 
 /** The body of a request or response as a stream that blocks, with backpressure. For one platform thread. */
-class BlockingBody extends InputStream {
+public class BlockingBody extends InputStream {
     private static final long STALLED_MS = 60_000;
     private static final Object END = new Object();
 
@@ -32,7 +32,7 @@ class BlockingBody extends InputStream {
      * @param sender names the other side in errors
      * @param windowChunks how many chunks may wait to be read
      */
-    BlockingBody(ReadStream<Buffer> body, Context context, String sender, int windowChunks) {
+    public BlockingBody(ReadStream<Buffer> body, Context context, String sender, int windowChunks) {
         this.body = body;
         this.sender = sender;
         this.windowChunks = windowChunks;

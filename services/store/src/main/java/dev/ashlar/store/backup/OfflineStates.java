@@ -20,18 +20,18 @@ import dev.ashlar.store.legacy.Formats1To3;
 import dev.ashlar.store.replica.Replicas;
 
 /** Opens the files of checkpoints as states, outside any Raft group and with a small memory budget of their own. */
-final class OfflineStates implements AutoCloseable {
+public final class OfflineStates implements AutoCloseable {
     private static final long CACHE_BYTES = 16 << 20;
 
     private final RocksResources resources = new RocksResources(RocksResources.Budget.of(CACHE_BYTES, CACHE_BYTES));
     private final RowCache cache = new RowCache();
 
-    KvStateMachine open(Path directory) throws IOException {
+    public KvStateMachine open(Path directory) throws IOException {
         return KvStateMachine.open(resources, cache, new Formats1To3(), directory);
     }
 
     /** Describes a shard, and counts its keys. Refuses a shard with an unfinished restore. */
-    static ShardManifest manifest(KvStateMachine state, int shard) throws IOException {
+    public static ShardManifest manifest(KvStateMachine state, int shard) throws IOException {
         try (KvView view = state.reader().view()) {
             ShardExport.checkThatNothingIsRestored(view);
             long keys = view.countKeys();

@@ -86,7 +86,7 @@ public class KeyspaceAudit {
     }
 
     /** Records an administrative call of the HTTP API when it ends. */
-    <T> Future<T> event(String kind, Actor actor, String what, Future<T> result) {
+    public <T> Future<T> event(String kind, Actor actor, String what, Future<T> result) {
         return result.onComplete(done -> described(done, what).ifPresent(text -> log.event(kind, actor, text)));
     }
 

@@ -12,7 +12,7 @@ import dev.ashlar.etcd.proto.StateOuterClass;
 import dev.ashlar.etcd.server.FieldCount;
 
 /** The memory for the parsed form of a body with many small messages, such as the rows of a backup. */
-final class ParsedBodies {
+public final class ParsedBodies {
     /** A part of a backup with the shortest possible keys has about 150,000. */
     private static final int OBJECTS_MAX = 200_000;
 
@@ -21,12 +21,12 @@ final class ParsedBodies {
     private ParsedBodies() {}
 
     /** The description of a message of the data format. A message's own one needs reflection. */
-    static Descriptor type(String name) {
+    public static Descriptor type(String name) {
         return StateOuterClass.getDescriptor().findMessageTypeByName(name);
     }
 
     /** Reserves the memory until the request ends, or throws an {@link ApiException}. */
-    static void reserve(HttpServerRequest request, FieldCount count) {
+    public static void reserve(HttpServerRequest request, FieldCount count) {
         if (count.objects() > OBJECTS_MAX) {
             throw new ApiException(
                     ErrorCode.VALUE_TOO_LARGE,

@@ -18,7 +18,7 @@ import dev.ashlar.store.forward.command.CommandProtocol;
  * {@link Outcome}. Must be called on an event loop.
  */
 @Singleton
-class Commands {
+public class Commands {
     private final LeaderClient leader;
     private final CommandProtocol protocol;
 
@@ -45,7 +45,7 @@ class Commands {
     }
 
     /** Submits a command to all shards concurrently. The outcomes are in the order of the shards. */
-    void submitToAll(int shards, CommandCall call, Consumer<List<Outcome>> done) {
+    public void submitToAll(int shards, CommandCall call, Consumer<List<Outcome>> done) {
         List<Future<Outcome>> outcomes = IntStream.range(0, shards)
                 .mapToObj(shard -> leader.send(protocol, shard, call, LeaderClient.NEVER_CANCELLED)
                         .map(Outcome::of))

@@ -1,4 +1,4 @@
-package dev.ashlar.store.backup;
+package dev.ashlar.store.restore;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,6 +20,7 @@ import dev.ashlar.common.key.ShardHash;
 import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.raft.state.StateDamagedException;
 import dev.ashlar.raft.transport.SnapshotStream;
+import dev.ashlar.store.backup.OfflineStates;
 import dev.ashlar.store.kv.EmptySeedShard;
 import dev.ashlar.store.kv.KvStateMachine;
 import dev.ashlar.store.kv.SeedReset;
@@ -33,7 +34,7 @@ record SeedStaging(Seed seed, int shards, long freeBytesMin) {
 
     private static final int RESTORE_ID_CHARS_MAX = 100;
 
-    /** @param revision of the seed's shards before their first change */
+    /** @param revision of the seed's shards; for a checkpoint, including the write of the restore's record */
     record Staged(String restoreId, long revision) {}
 
     /**
@@ -53,6 +54,7 @@ record SeedStaging(Seed seed, int shards, long freeBytesMin) {
         long nowMs = System.currentTimeMillis();
         long revision = BackupReader.revisionAfter(
                 manifests.stream().mapToLong(ShardManifest::revision).max().orElseThrow(), nowMs);
+        long stagedRevision = revision;
         try (OfflineStates states = new OfflineStates()) {
             for (ShardManifest saved : manifests) {
                 int shard = saved.shard();
@@ -66,10 +68,11 @@ record SeedStaging(Seed seed, int shards, long freeBytesMin) {
                     }
                     new SeedReset(state, shard == Replicas.KEYSPACES)
                             .run(CheckpointFile.restoreId(header), nowMs, revision, markIn(shard, mark));
+                    stagedRevision = Math.max(stagedRevision, state.reader().revision());
                 }
             }
         }
-        return new Staged(CheckpointFile.restoreId(header), revision);
+        return new Staged(CheckpointFile.restoreId(header), stagedRevision);
     }
 
     /** Writes the {@link EmptySeed} that the JSON describes. */

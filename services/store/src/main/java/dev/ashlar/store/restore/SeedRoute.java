@@ -1,4 +1,4 @@
-package dev.ashlar.store.backup;
+package dev.ashlar.store.restore;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,6 +33,7 @@ import dev.ashlar.store.api.Connections;
 import dev.ashlar.store.api.JsonText;
 import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.audit.AuditLog;
+import dev.ashlar.store.backup.BlockingBody;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.membership.Membership;

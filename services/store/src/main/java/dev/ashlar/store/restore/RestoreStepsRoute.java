@@ -1,4 +1,4 @@
-package dev.ashlar.store.http.command;
+package dev.ashlar.store.restore;
 
 import java.util.Set;
 import java.util.function.LongConsumer;
@@ -19,6 +19,8 @@ import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.audit.AuditLog;
 import dev.ashlar.store.forward.command.CommandCall;
+import dev.ashlar.store.http.command.Commands;
+import dev.ashlar.store.http.command.Outcome;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.row.KeyTableStatus;

@@ -1,4 +1,4 @@
-package dev.ashlar.store.etcd.admin;
+package dev.ashlar.store.restore;
 
 import java.util.List;
 import java.util.Optional;

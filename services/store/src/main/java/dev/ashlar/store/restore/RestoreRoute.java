@@ -1,4 +1,4 @@
-package dev.ashlar.store.etcd.admin;
+package dev.ashlar.store.restore;
 
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -40,6 +40,8 @@ import dev.ashlar.store.etcd.adapter.EtcdBackends;
 import dev.ashlar.store.etcd.adapter.EtcdRoute;
 import dev.ashlar.store.etcd.adapter.LeaderCalls;
 import dev.ashlar.store.etcd.adapter.Problems;
+import dev.ashlar.store.etcd.admin.KeyspaceAudit;
+import dev.ashlar.store.etcd.admin.ParsedBodies;
 import dev.ashlar.store.etcd.local.Permissions;
 
 /**
