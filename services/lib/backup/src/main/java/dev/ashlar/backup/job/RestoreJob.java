@@ -133,7 +133,7 @@ final class RestoreJob {
                         new CommandLines(List.of(), chosen.file().toString())),
                 new Restore.Settings(settings.timeout(), sortDirectory()),
                 note -> System.out.println("restore: " + note));
-        Restore.Result result = restore.run(restore.plan(), Progress.inLog(System.out, "restore"));
+        Restore.Result result = restore.plan().run(Progress.inLog(System.out, "restore"));
         if (!result.isVerified()) {
             System.out.println("restore: " + Restore.UNVERIFIED);
         }

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
+import dev.ashlar.backup.file.Backup;
 import dev.ashlar.backup.file.Checkpoint;
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.Conversion;
@@ -48,7 +49,7 @@ final class CheckpointRestore implements Restorer {
     private Optional<Path> logicalFile = Optional.empty();
     /** The store for whose free space the seeding was planned. */
     private URI seededStore;
-    /** Revision of the seed before its first change; empty unless this object has sent it to a store since 0.7.0. */
+    /** Revision of the staged seed; empty unless this object has sent it to a store since 0.7.0. */
     private OptionalLong seedRevision = OptionalLong.empty();
 
     private Map<String, Target.Listed> listed = Map.of();
@@ -75,14 +76,14 @@ final class CheckpointRestore implements Restorer {
 
     /** Converts the checkpoint if it cannot seed the cluster, since only its rows show what a restore would do then. */
     @Override
-    public Plan.Steps plan() throws IOException, InterruptedException {
-        Plan.Steps plan = Restore.awaitPlan(this::planOnce, request, settings, notes);
+    public Prepared plan() throws IOException, InterruptedException {
+        Plan.Steps<Step.OfCheckpoint> plan = Restore.awaitPlan(this::planOnce, request, settings, notes);
         return !plan.steps().isEmpty() && plan.steps().getFirst() instanceof Step.Convert(String why)
                 ? convert(why)
-                : plan;
+                : new Prepared(plan.steps(), plan.conflicts(), progress -> run(plan, progress));
     }
 
-    private Plan planOnce() throws IOException, InterruptedException {
+    private Plan<Step.OfCheckpoint> planOnce() throws IOException, InterruptedException {
         SeedStatus status = SeedStatus.of(stores);
         seededStore = status.store();
         return status.state() == SeedState.FORMING
@@ -114,7 +115,7 @@ final class CheckpointRestore implements Restorer {
                 stores, name, listed.getOrDefault(name, Target.Listed.UNKNOWN).number());
     }
 
-    private Plan.Steps convert(String why) throws IOException, InterruptedException {
+    private Prepared convert(String why) throws IOException, InterruptedException {
         notes.accept("converting the checkpoint into a logical backup, since " + why);
         Contents logical = logical();
         converted = Optional.of(new Restore(stores, logicalFile.orElseThrow(), logical, request, settings, notes));
@@ -128,23 +129,23 @@ final class CheckpointRestore implements Restorer {
         return Contents.verify(logicalFile.get(), Progress.silent());
     }
 
-    @Override
-    public Restore.Result run(Plan.Steps plan, Progress progress) throws IOException, InterruptedException {
-        if (converted.isPresent()) {
-            return converted.get().run(plan, progress);
-        }
-        for (Step step : plan.steps()) {
+    private Restore.Result run(Plan.Steps<Step.OfCheckpoint> plan, Progress progress)
+            throws IOException, InterruptedException {
+        for (Step.OfCheckpoint step : plan.steps()) {
             switch (step) {
                 case Step.SendSeed _ -> {
                     if (!send(progress)) {
-                        return run(convert("the store had no room for all its shards"), progress);
+                        return convert("the store had no room for all its shards")
+                                .run(progress);
                     }
                 }
                 case Step.AwaitReplicas _ -> awaitReplicas(progress);
                 case Step.Count(String name) -> count(name, progress);
                 case Step.Open(String name) -> open(name);
                 case Step.OpenKeys _ -> openKeys();
-                default -> throw new IllegalStateException("a seeding cannot " + step.text());
+                case Step.Convert(String why) -> {
+                    return convert(why).run(progress);
+                }
             }
         }
         progress.done();
@@ -220,8 +221,7 @@ final class CheckpointRestore implements Restorer {
      * the seeding deletes, and keys that have expired since. So only the converted file can prove that keys are missing.
      */
     private void count(String name, Progress progress) throws IOException, InterruptedException {
-        boolean isKeyTable = name.equals(Contents.DEFAULT) && backup.shards().size() == 1;
-        long saved = isKeyTable
+        long saved = isKeyTable(name)
                 ? backup.keys()
                 : backup.shards().getFirst().keyspaces().get(name);
         KeyspaceRows rows = rows(name);
@@ -235,15 +235,29 @@ final class CheckpointRestore implements Restorer {
         if (!found.restoreId().equals(restoreId)) {
             return;
         }
-        if (found.keys() < saved && !(isKeyTable && mayHaveExpired(saved - found.keys()))) {
+        long missing = saved + addedRecords(name, backup) - found.keys();
+        if (missing > 0 && !(isKeyTable(name) && mayHaveExpired(missing))) {
             checkAgainstRows(name, found);
         }
         counted.put(name, rows);
     }
 
+    private boolean isKeyTable(String name) {
+        return name.equals(Contents.DEFAULT) && backup.shards().size() == 1;
+    }
+
+    /** 1 if the seeding has added the key that records the restore, and -1 if a full quota has cost the saved one. */
+    private int addedRecords(String name, Backup saved) throws InterruptedException {
+        return isKeyTable(name)
+                ? (RestoreRecord.read(stores).isEmpty() ? 0 : 1)
+                        - (saved.restoreMark().isEmpty() ? 0 : 1)
+                : 0;
+    }
+
     private void checkAgainstRows(String name, KeyspaceRows.Count found) throws IOException, InterruptedException {
         try {
-            long missing = logical().lastingKeys(name) - (found.keys() - found.expiring());
+            Contents saved = logical();
+            long missing = saved.lastingKeys(name) + addedRecords(name, saved) - (found.keys() - found.expiring());
             if (missing > 0) {
                 throw new RefusedException("the keyspace " + name + " lacks " + missing + " keys of the checkpoint, so"
                         + " the keys stay closed. Start the cluster with empty disks, and repeat the restore.");

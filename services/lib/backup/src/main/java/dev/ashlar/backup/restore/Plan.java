@@ -4,19 +4,19 @@ import java.util.List;
 import java.util.Optional;
 
 /** What a restore will do, or why it does nothing. */
-public sealed interface Plan {
-    record Refusal(String why) implements Plan {}
+sealed interface Plan<S extends Step> {
+    record Refusal<S extends Step>(String why) implements Plan<S> {}
 
     /**
      * A refusal that may pass.
      *
      * @param briefCause a cause that ends by itself; empty if it may need an operator
      */
-    record Wait(String why, Optional<String> briefCause) implements Plan {}
+    record Wait<S extends Step>(String why, Optional<String> briefCause) implements Plan<S> {}
 
     /**
      * @param notes what the user should know about a restore that succeeds
      * @param conflicts what is not restored because the cluster has other data in its place
      */
-    record Steps(List<Step> steps, List<String> notes, List<String> conflicts) implements Plan {}
+    record Steps<S extends Step>(List<S> steps, List<String> notes, List<String> conflicts) implements Plan<S> {}
 }

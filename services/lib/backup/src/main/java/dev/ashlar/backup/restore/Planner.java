@@ -3,7 +3,6 @@ package dev.ashlar.backup.restore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 import dev.ashlar.backup.file.Contents;
@@ -11,7 +10,6 @@ import dev.ashlar.backup.restore.Request.Selection;
 import dev.ashlar.backup.restore.Target.Keyspace;
 import dev.ashlar.backup.restore.Target.State;
 import dev.ashlar.common.backup.BackupItem;
-import dev.ashlar.common.backup.EmptySeed;
 
 import static dev.ashlar.backup.file.Contents.DEFAULT;
 
@@ -24,7 +22,7 @@ final class Planner {
     private final Target target;
     private final boolean isFirstAttempt;
     private final CommandLines commands;
-    private final List<Step> steps = new ArrayList<>();
+    private final List<Step.Logical> steps = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private final List<String> conflicts = new ArrayList<>();
     /** The keyspaces that the steps close. */
@@ -38,69 +36,33 @@ final class Planner {
         this.commands = request.commands();
     }
 
-    static Plan plan(Contents backup, Request request, Target target) {
+    static Plan<Step.Logical> plan(Contents backup, Request request, Target target) {
         if (target.shards() == 0) {
-            return new Plan.Wait(
+            return new Plan.Wait<>(
                     "the cluster has no shards yet; nothing was changed", Optional.of("the cluster is forming"));
         }
         return new Planner(backup, request, target, false).plan();
     }
 
-    /** The plan for a cluster that has just formed from this restore's {@link #emptySeed}. */
-    static Plan afterEmptySeed(Contents backup, Request request, Target target) {
+    /** The plan for a cluster that has just formed from this restore's {@linkplain EmptySeedPlanner empty seed}. */
+    static Plan<Step.Logical> afterEmptySeed(Contents backup, Request request, Target target) {
         return new Planner(backup, request.resuming(), target, true).plan();
     }
 
-    /** The first state of a cluster that waits for this restore: as if it had been interrupted before its first key. */
-    static EmptySeed emptySeed(Contents backup, Request request, int shards) {
-        List<EmptySeed.Keyspace> keyspaces = new ArrayList<>();
-        for (Selection each : request.keyspace(backup, shards)
-                .map(List::of)
-                .orElseGet(() -> request.keyspaces(backup, true).stream()
-                        .map(name -> Selection.whole(name, name))
-                        .toList())) {
-            BackupItem limits = limitsOf(backup, each.source());
-            keyspaces.add(new EmptySeed.Keyspace(
-                    each.target(),
-                    request.id(backup),
-                    limits.keyspaceQuotaBytes(),
-                    Math.toIntExact(limits.keyspaceRequestsPerS())));
-        }
-        if (keyspaces.stream().noneMatch(each -> each.name().equals(DEFAULT))) {
-            keyspaces.add(new EmptySeed.Keyspace(DEFAULT, RestoreId.ofBystander(request.id(backup)), 0, 0));
-        }
-        return new EmptySeed(keyspaces);
-    }
-
-    /** The plan for one keyspace, followed by the steps that open the rest of what its {@link #emptySeed} has closed. */
-    static Plan openingTheRest(Plan plan, EmptySeed seed) {
-        if (!(plan instanceof Plan.Steps(List<Step> first, List<String> notes, List<String> conflicts))) {
-            return plan;
-        }
-        List<Step> steps = new ArrayList<>(first);
-        if (seed.keyspaces().size() > 1) {
-            steps.add(new Step.Close(
-                    DEFAULT, OptionalInt.empty(), seed.keyspaces().getLast().restoreId(), false));
-            steps.add(new Step.Open(DEFAULT));
-        }
-        steps.add(new Step.OpenKeys());
-        return new Plan.Steps(steps, notes, conflicts);
-    }
-
     /** The item with the limits of a keyspace. A backup has none if the keyspace {@code default} has no limits. */
-    private static BackupItem limitsOf(Contents backup, String name) {
+    static BackupItem limitsOf(Contents backup, String name) {
         return backup.keyspace(name)
                 .flatMap(Contents.Keyspace::limits)
                 .orElseGet(() -> BackupItem.keyspace(name, 0, 0));
     }
 
-    private Plan plan() {
+    private Plan<Step.Logical> plan() {
         return request.keyspace(backup, target.shards()).map(this::oneKeyspace).orElseGet(this::cluster);
     }
 
     // ---- A restore that includes /v1/kv
 
-    private Plan cluster() {
+    private Plan<Step.Logical> cluster() {
         // An empty seed closes default with any number of shards. From then on, it must name the latest restore.
         boolean closesDefault =
                 target.hasOneKeyTable() || is(DEFAULT, State.UNFINISHED) || (is(DEFAULT, State.EMPTY) && hasOrigin());
@@ -121,7 +83,7 @@ final class Planner {
     }
 
     /** A migration closes {@code /v1/kv} too, and must not be taken for an interrupted restore. */
-    private Optional<Plan> migration() {
+    private Optional<Plan<Step.Logical>> migration() {
         return target.isClosed()
                         && is(DEFAULT, State.IN_USE)
                         && keyspace(DEFAULT).listed().state().equals("migrating")
@@ -131,7 +93,7 @@ final class Planner {
     }
 
     /** With {@code --resume} the operator may mean any unfinished restore, also one of a keyspace that the backup lacks. */
-    private Optional<Plan> otherRestore(List<String> names, boolean isInterrupted) {
+    private Optional<Plan<Step.Logical>> otherRestore(List<String> names, boolean isInterrupted) {
         boolean mayMeanAny =
                 request.resumes() && !isInterrupted && request.only().isEmpty();
         return target.keyspaces().keySet().stream()
@@ -143,7 +105,7 @@ final class Planner {
     }
 
     /** The restore of another backup has opened {@code default}, and has yet to open {@code /v1/kv}. */
-    private Optional<Plan> endOfOtherRestore(List<String> names) {
+    private Optional<Plan<Step.Logical>> endOfOtherRestore(List<String> names) {
         return target.isClosed() && names.contains(DEFAULT) && request.only().isEmpty() && hasOtherOrigin()
                 ? refuse("the restore of another backup has not ended" + UNCHANGED
                         + "Unless it is still running, finish it with that backup as FILE in "
@@ -151,7 +113,7 @@ final class Planner {
                 : Optional.empty();
     }
 
-    private Optional<Plan> wrongShards() {
+    private Optional<Plan<Step.Logical>> wrongShards() {
         if (request.only().isPresent()) {
             String source = request.only().get().source();
             if (backup.keyspace(source).isEmpty()) {
@@ -180,7 +142,7 @@ final class Planner {
         return Optional.empty();
     }
 
-    private Optional<Plan> notEmpty(List<String> names) {
+    private Optional<Plan<Step.Logical>> notEmpty(List<String> names) {
         if (target.isClosed()) {
             return refuse("another restore is running, or was interrupted" + UNCHANGED
                     + "If it was a restore of this backup, finish it with " + request.resumeCommand() + ".");
@@ -198,7 +160,7 @@ final class Planner {
                 .filter(name ->
                         !backup.keyspaces().isEmpty() && !is(name, State.NOT_READY) && !takesBackup(name, false))
                 .findFirst()
-                .map(name -> new Plan.Refusal(notAccepted(name)));
+                .map(name -> new Plan.Refusal<>(notAccepted(name)));
     }
 
     /** A merge would then bring back what the other backup lacks. The cluster's own backups can repair a deletion. */
@@ -216,7 +178,7 @@ final class Planner {
         return hasOrigin() && !RestoreId.isOf(backup, keyspace(DEFAULT).restoreId());
     }
 
-    private Plan clusterSteps(List<String> names, boolean isInterrupted, boolean isRunning) {
+    private Plan<Step.Logical> clusterSteps(List<String> names, boolean isInterrupted, boolean isRunning) {
         if (request.isJob() && request.resumes() && !target.isClosed()) {
             if (is(DEFAULT, State.FINISHED) || (hasOrigin() && !hasOtherOrigin())) {
                 // Only the Job's last mark is missing, and clients may have deleted keys since.
@@ -343,7 +305,7 @@ final class Planner {
 
     // ---- One keyspace
 
-    private Plan oneKeyspace(Selection only) {
+    private Plan<Step.Logical> oneKeyspace(Selection only) {
         String name = only.target();
         if (is(name, State.UNFINISHED)) {
             return resumedSource(only)
@@ -372,14 +334,14 @@ final class Planner {
                 .filter(source -> source.equals(only.source()) || !isAmbiguous);
     }
 
-    private Plan wholeKeyspace(String source, String name) {
+    private Plan<Step.Logical> wholeKeyspace(String source, String name) {
         if (is(name, State.MISSING) || is(name, State.EMPTY) || (is(name, State.BEGUN) && request.resumes())) {
             setLimits(name, limitsOf(backup, source));
             checkDisks(backup.rowBytes(source), 0);
             return write(source, name, request.id(backup));
         }
         if (!is(name, State.FINISHED) || !request.resumes()) {
-            return new Plan.Refusal("the keyspace " + name + " is not empty: it has other data" + UNCHANGED
+            return new Plan.Refusal<>("the keyspace " + name + " is not empty: it has other data" + UNCHANGED
                     + alternatives(source, name));
         }
         // A Job has yet to write its last mark, whatever clients have deleted since.
@@ -387,7 +349,7 @@ final class Planner {
                 && target.demand()
                         .filter(demand -> demand.isExact() && demand.bytes() > 0)
                         .isPresent()) {
-            return new Plan.Refusal(
+            return new Plan.Refusal<>(
                     hadFinished(name) + ", and keys were deleted since" + UNCHANGED + bringBack(source, name) + ".");
         }
         // The response to the last row may have been lost, and a script resumes until it succeeds.
@@ -395,7 +357,7 @@ final class Planner {
         return steps();
     }
 
-    private Plan write(String source, String name, String restoreId) {
+    private Plan<Step.Logical> write(String source, String name, String restoreId) {
         close(name, restoreId, false);
         markBegun();
         steps.add(new Step.WriteKeyspace(source, name));
@@ -403,16 +365,16 @@ final class Planner {
         return steps();
     }
 
-    private Plan prefix(Selection only) {
+    private Plan<Step.Logical> prefix(Selection only) {
         String name = only.target();
         if (is(name, State.MISSING)) {
-            return new Plan.Refusal("the cluster has no keyspace " + name + UNCHANGED + "Restore all of it with "
+            return new Plan.Refusal<>("the cluster has no keyspace " + name + UNCHANGED + "Restore all of it with "
                     + commands.restore(Selection.whole(only.source(), name), false) + ", or first run "
                     + commands.of("keyspace", "create", name) + ".");
         }
         long savedBytes = target.demand().orElseThrow().savedBytes();
         if (savedBytes == 0) {
-            return new Plan.Refusal("the keyspace " + only.source()
+            return new Plan.Refusal<>("the keyspace " + only.source()
                     + " of the backup has no key with that prefix; nothing was changed");
         }
         Target.Listed listed = keyspace(name).listed();
@@ -453,8 +415,8 @@ final class Planner {
         closed.reversed().forEach(name -> steps.add(new Step.Open(name)));
     }
 
-    private Plan steps() {
-        return new Plan.Steps(List.copyOf(steps), List.copyOf(notes), List.copyOf(conflicts));
+    private Plan<Step.Logical> steps() {
+        return new Plan.Steps<>(List.copyOf(steps), List.copyOf(notes), List.copyOf(conflicts));
     }
 
     /**
@@ -476,7 +438,7 @@ final class Planner {
         }
     }
 
-    private Optional<Plan> noRoom(String name) {
+    private Optional<Plan<Step.Logical>> noRoom(String name) {
         long bytes = target.demand().map(Target.Demand::bytes).orElse(0L);
         if (bytes == 0 || keyspace(name).listed().hasRoomFor(bytes)) {
             return Optional.empty();
@@ -496,18 +458,18 @@ final class Planner {
                 + commands.of("keyspace", "create", name, "--quota", quotaMib + "MiB") + ". Then repeat the restore.";
         return Optional.of(
                 listed.isCleaning()
-                        ? new Plan.Wait(why, Optional.of("a compaction is freeing space"))
-                        : new Plan.Refusal(why));
+                        ? new Plan.Wait<>(why, Optional.of("a compaction is freeing space"))
+                        : new Plan.Refusal<>(why));
     }
 
-    private Optional<Plan> notReady(List<String> names) {
+    private Optional<Plan<Step.Logical>> notReady(List<String> names) {
         return names.stream()
                 .filter(name -> is(name, State.NOT_READY))
                 .findFirst()
-                .map(name -> new Plan.Wait(notAccepted(name), Optional.empty()));
+                .map(name -> new Plan.Wait<>(notAccepted(name), Optional.empty()));
     }
 
-    private Plan unfinished(String name) {
+    private Plan<Step.Logical> unfinished(String name) {
         String what = "the keyspace " + name + " has an unfinished restore";
         String giveUp = name.equals(DEFAULT)
                 ? ", or begin again with a new cluster."
@@ -515,13 +477,13 @@ final class Planner {
         Optional<String> source = sourceOf(name);
         if (source.isEmpty()) {
             Optional<Selection> only = Optional.of(Selection.whole(name, name)).filter(_ -> !name.equals(DEFAULT));
-            return new Plan.Refusal(what + " of another backup" + UNCHANGED + "Finish it with that backup as FILE in "
+            return new Plan.Refusal<>(what + " of another backup" + UNCHANGED + "Finish it with that backup as FILE in "
                     + new CommandLines(commands.connection(), "FILE").restore(only, true, false) + giveUp);
         }
         String command = isPartOfClusterRestore(name)
                 ? commands.restore(Optional.empty(), true, request.separatesApis())
                 : commands.restore(Selection.whole(source.get(), name), true);
-        return new Plan.Refusal(what + UNCHANGED + "Unless it is still running, finish it with " + command + giveUp);
+        return new Plan.Refusal<>(what + UNCHANGED + "Unless it is still running, finish it with " + command + giveUp);
     }
 
     /** The backup's keyspace from which an unfinished restore has its rows; empty for another backup. */
@@ -561,12 +523,12 @@ final class Planner {
         return "the restore of this backup had finished in the keyspace " + name;
     }
 
-    private static Plan notSaved(String source) {
-        return new Plan.Refusal("the backup has no keyspace " + source + "; nothing was changed");
+    private static Plan<Step.Logical> notSaved(String source) {
+        return new Plan.Refusal<>("the backup has no keyspace " + source + "; nothing was changed");
     }
 
-    private static Optional<Plan> refuse(String why) {
-        return Optional.of(new Plan.Refusal(why));
+    private static Optional<Plan<Step.Logical>> refuse(String why) {
+        return Optional.of(new Plan.Refusal<>(why));
     }
 
     private Keyspace keyspace(String name) {

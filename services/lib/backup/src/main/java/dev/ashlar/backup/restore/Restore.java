@@ -31,7 +31,7 @@ import dev.ashlar.common.error.ErrorCode;
  *
  * <ol>
  *   <li>{@link #plan}: a {@link Survey} reads the state of the cluster, and the {@link Planner} decides.
- *   <li>{@link #run} executes the steps. It overwrites nothing, so the next plan can continue after an interruption.
+ *   <li>{@link Prepared#run} executes the steps. It overwrites nothing, so the next plan can continue after an interruption.
  * </ol>
  *
  * <p>A failed request is an {@code AshlarException}. An object runs one plan, on one thread.
@@ -76,6 +76,7 @@ public final class Restore implements Restorer {
     private boolean hasWrittenKv;
     private boolean hasBegun;
     private boolean isSeeded;
+    private boolean hasOpenedKeys;
 
     /** @param notes receives what the user should know about a restore that succeeds */
     public Restore(
@@ -92,26 +93,27 @@ public final class Restore implements Restorer {
     }
 
     @Override
-    public Plan.Steps plan() throws IOException, InterruptedException {
-        return awaitPlan(this::planOnce, request, settings, tally.notes);
+    public Prepared plan() throws IOException, InterruptedException {
+        Plan.Steps<Step.Logical> plan = awaitPlan(this::planOnce, request, settings, tally.notes);
+        return new Prepared(plan.steps(), plan.conflicts(), progress -> run(plan, progress));
     }
 
-    private Plan planOnce() throws IOException, InterruptedException {
+    private Plan<Step.Logical> planOnce() throws IOException, InterruptedException {
         // Only the administrator of the whole cluster may ask about its seed.
         boolean resumesCluster = request.resumes() && request.only().isEmpty() && !backup.isSnapshotOfNamedKeyspace();
         SeedState seeded = resumesCluster ? SeedStatus.of(stores).state() : SeedState.UNKNOWN;
         if (seeded == SeedState.LOST) {
-            return new Plan.Refusal(SeedStatus.LOST);
+            return new Plan.Refusal<>(SeedStatus.LOST);
         }
         Survey survey = new Survey(stores, file, backup, request);
         Target target = survey.read();
         if (target.shards() == 0) {
             return planWithoutShards(survey, target);
         }
-        Plan plan = Planner.plan(backup, request, target);
+        Plan<Step.Logical> plan = Planner.plan(backup, request, target);
         if (request.resumes() && isOfOneKeyspace(target.shards())) {
-            EmptySeed seed = Planner.emptySeed(backup, request, target.shards());
-            return isClosedBy(seed) ? afterReplicas(Planner.openingTheRest(plan, seed)) : plan;
+            EmptySeed seed = EmptySeedPlanner.seed(backup, request, target.shards());
+            return isClosedBy(seed) ? afterReplicas(EmptySeedPlanner.openingTheRest(plan, seed)) : plan;
         }
         return target.isClosed() && seeded != SeedState.UNKNOWN ? afterReplicas(plan) : plan;
     }
@@ -135,9 +137,9 @@ public final class Restore implements Restorer {
         }
     }
 
-    private static Plan afterReplicas(Plan plan) {
-        return plan instanceof Plan.Steps(List<Step> steps, List<String> notes, List<String> conflicts)
-                ? new Plan.Steps(
+    private static Plan<Step.Logical> afterReplicas(Plan<Step.Logical> plan) {
+        return plan instanceof Plan.Steps(List<Step.Logical> steps, List<String> notes, List<String> conflicts)
+                ? new Plan.Steps<>(
                         Stream.concat(Stream.of(new Step.AwaitReplicas()), steps.stream())
                                 .toList(),
                         notes,
@@ -145,7 +147,8 @@ public final class Restore implements Restorer {
                 : plan;
     }
 
-    private Plan planWithoutShards(Survey survey, Target target) throws IOException, InterruptedException {
+    private Plan<Step.Logical> planWithoutShards(Survey survey, Target target)
+            throws IOException, InterruptedException {
         SeedStatus seed = SeedStatus.of(stores);
         if (seed.state() != SeedState.WAITING) {
             return seed.state() == SeedState.FORMING
@@ -153,32 +156,34 @@ public final class Restore implements Restorer {
                     : Planner.plan(backup, request, target);
         }
         // A formed cluster can no longer be seeded, so a restore that would be refused must not form it.
-        return Planner.plan(backup, request, survey.ofEmptyCluster(seed.shards())) instanceof Plan.Refusal refusal
+        return Planner.plan(backup, request, survey.ofEmptyCluster(seed.shards()))
+                        instanceof Plan.Refusal<Step.Logical> refusal
                 ? refusal
-                : new Plan.Steps(List.of(new Step.FormClosed()), List.of(), List.of());
+                : new Plan.Steps<>(List.of(new Step.FormClosed()), List.of(), List.of());
     }
 
     @FunctionalInterface
-    interface Planning {
-        Plan plan() throws IOException, InterruptedException;
+    interface Planning<S extends Step> {
+        Plan<S> plan() throws IOException, InterruptedException;
     }
 
     /**
      * Plans until there are steps. A Job also waits for a new cluster, which accepts keyspaces once it has finalized
      * itself.
      */
-    static Plan.Steps awaitPlan(Planning planning, Request request, Settings settings, Consumer<String> notes)
+    static <S extends Step> Plan.Steps<S> awaitPlan(
+            Planning<S> planning, Request request, Settings settings, Consumer<String> notes)
             throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + settings.timeout().toNanos();
         String noted = "";
         while (true) {
             switch (planning.plan()) {
-                case Plan.Steps steps -> {
+                case Plan.Steps<S> steps -> {
                     steps.notes().forEach(notes);
                     return steps;
                 }
                 case Plan.Refusal(String why) -> throw new RefusedException(why);
-                case Plan.Wait wait -> {
+                case Plan.Wait<S> wait -> {
                     boolean isLate = System.nanoTime() - deadlineNanos >= 0;
                     if (!request.isJob() && (isLate || wait.briefCause().isEmpty())) {
                         throw new RefusedException(wait.why());
@@ -198,9 +203,9 @@ public final class Restore implements Restorer {
     }
 
     /** Forms a waiting cluster from an empty seed, and returns the plan that fills it. */
-    private Plan.Steps formClosed(Progress progress) throws IOException, InterruptedException {
+    private Plan.Steps<Step.Logical> formClosed(Progress progress) throws IOException, InterruptedException {
         SeedStatus status = SeedStatus.of(stores);
-        EmptySeed seed = Planner.emptySeed(backup, request, status.shards());
+        EmptySeed seed = EmptySeedPlanner.seed(backup, request, status.shards());
         Answer response = seeding.send(status.store(), seed);
         if (response.status() == 400 && status.freeBytes().isEmpty()) {
             tally.notes.accept(
@@ -220,22 +225,22 @@ public final class Restore implements Restorer {
             return true;
         });
         Survey survey = new Survey(stores, file, backup, request.resuming());
-        Planning filling = () -> {
-            Plan plan = Planner.afterEmptySeed(backup, request, survey.read());
-            return isOfOneKeyspace(status.shards()) ? Planner.openingTheRest(plan, seed) : plan;
+        Planning<Step.Logical> filling = () -> {
+            Plan<Step.Logical> plan = Planner.afterEmptySeed(backup, request, survey.read());
+            return isOfOneKeyspace(status.shards()) ? EmptySeedPlanner.openingTheRest(plan, seed) : plan;
         };
         return awaitPlan(filling, request, settings, tally.notes);
     }
 
     /** Repeats the request while the cluster waits, since the store that got it may be lost. */
-    private Plan formOpen() throws IOException, InterruptedException {
-        Plan plan = planOnce();
-        if (!(plan instanceof Plan.Steps steps && steps.steps().contains(new Step.FormClosed()))) {
+    private Plan<Step.Logical> formOpen() throws IOException, InterruptedException {
+        Plan<Step.Logical> plan = planOnce();
+        if (!(plan instanceof Plan.Steps<Step.Logical> steps && steps.steps().contains(new Step.FormClosed()))) {
             return plan;
         }
         // The next plan shows whether the request had an effect.
         var unused = stores.send(new Call("DELETE", SeedStatus.PATH, Map.of(), Optional.empty()));
-        return new Plan.Wait("the cluster has no shards yet", Optional.of("the cluster is forming"));
+        return new Plan.Wait<>("the cluster has no shards yet", Optional.of("the cluster is forming"));
     }
 
     private void awaitReplicas(Progress progress, Seeding.Condition more) throws InterruptedException {
@@ -244,22 +249,15 @@ public final class Restore implements Restorer {
         isSeeded = true;
     }
 
-    @Override
-    public Result run(Plan.Steps plan, Progress progress) throws IOException, InterruptedException {
-        if (plan.steps().contains(new Step.FormClosed())) {
-            return run(formClosed(progress), progress);
-        }
-        tally.conflicts.addAll(plan.conflicts());
+    private Result run(Plan.Steps<Step.Logical> plan, Progress progress) throws IOException, InterruptedException {
         try {
-            for (Step step : plan.steps()) {
-                run(step, progress);
-            }
+            runSteps(plan, progress);
         } catch (KeyspaceRows.DeletedException deleted) {
             throw new RefusedException(
                     deleted.getMessage() + ". Restore it again with " + request.resumeCommand() + ".");
         }
         progress.done();
-        if (request.isJob() || plan.steps().contains(new Step.OpenKeys())) {
+        if (request.isJob() || hasOpenedKeys) {
             RestoreRecord.end(stores, request, backup, hasWrittenKv, tally.result(), tally.notes);
         }
         return tally.result();
@@ -270,7 +268,14 @@ public final class Restore implements Restorer {
         return hasBegun;
     }
 
-    private void run(Step step, Progress progress) throws IOException, InterruptedException {
+    private void runSteps(Plan.Steps<Step.Logical> plan, Progress progress) throws IOException, InterruptedException {
+        tally.conflicts.addAll(plan.conflicts());
+        for (Step.Logical step : plan.steps()) {
+            run(step, progress);
+        }
+    }
+
+    private void run(Step.Logical step, Progress progress) throws IOException, InterruptedException {
         switch (step) {
             case Step.SetLimits limits -> setLimits(limits);
             case Step.Close close -> close(close);
@@ -287,8 +292,7 @@ public final class Restore implements Restorer {
             case Step.Count(String keyspace) -> count(keyspace, progress);
             case Step.Open(String keyspace) -> closed.get(keyspace).open();
             case Step.OpenKeys _ -> openKeys();
-            case Step.FormClosed _, Step.Convert _, Step.SendSeed _ ->
-                throw new IllegalStateException("a logical restore cannot " + step.text());
+            case Step.FormClosed _ -> runSteps(formClosed(progress), progress);
         }
     }
 
@@ -297,6 +301,7 @@ public final class Restore implements Restorer {
             seeding.missingReplicas().ifPresent(tally.notes);
         }
         KeyGate.open(stores);
+        hasOpenedKeys = true;
     }
 
     private void setLimits(Step.SetLimits step) throws InterruptedException {

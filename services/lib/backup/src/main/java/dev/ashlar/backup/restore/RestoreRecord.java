@@ -103,7 +103,7 @@ public record RestoreRecord(String mark, boolean isClosed, boolean hasRestoreId)
         }
     }
 
-    private static String read(ApiClient stores) throws InterruptedException {
+    static String read(ApiClient stores) throws InterruptedException {
         Answer mark = KeyGate.read(stores, Paths.key(ShardManifest.RESTORE_MARK));
         if (!mark.ok() && mark.status() != 404) {
             throw Problem.of(mark);

@@ -2,6 +2,7 @@ package dev.ashlar.backup.restore;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Consumer;
 
 import dev.ashlar.backup.file.Backup;
@@ -13,6 +14,22 @@ import dev.ashlar.client.http.ApiClient;
 
 /** The restore of a backup of either kind. An object runs one plan, on one thread. */
 public sealed interface Restorer permits Restore, CheckpointRestore {
+    /**
+     * A plan together with the executor of its steps.
+     *
+     * @param conflicts what is not restored because the cluster has other data in its place
+     */
+    record Prepared(List<? extends Step> steps, List<String> conflicts, Execution execution) {
+        public Restore.Result run(Progress progress) throws IOException, InterruptedException {
+            return execution.run(progress);
+        }
+    }
+
+    @FunctionalInterface
+    interface Execution {
+        Restore.Result run(Progress progress) throws IOException, InterruptedException;
+    }
+
     /** @param conversion used if the backup is a checkpoint that cannot seed the cluster */
     static Restorer of(
             ApiClient stores,
@@ -34,9 +51,7 @@ public sealed interface Restorer permits Restore, CheckpointRestore {
      *
      * @throws RefusedException if the restore cannot begin. A Job whose next attempt may succeed gets an IOException
      */
-    Plan.Steps plan() throws IOException, InterruptedException;
-
-    Restore.Result run(Plan.Steps plan, Progress progress) throws IOException, InterruptedException;
+    Prepared plan() throws IOException, InterruptedException;
 
     /**
      * Whether the cluster is known to have begun this restore. Until then {@code --resume} is no safe advice, since it

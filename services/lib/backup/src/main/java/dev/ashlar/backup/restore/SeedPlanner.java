@@ -32,11 +32,11 @@ final class SeedPlanner {
 
     private SeedPlanner() {}
 
-    static Plan plan(Checkpoint backup, Request request, Cluster cluster) {
+    static Plan<Step.OfCheckpoint> plan(Checkpoint backup, Request request, Cluster cluster) {
         return switch (cluster.state()) {
             case FORMING -> later("the cluster is forming");
             case RECEIVING, STAGED -> later("a store is being seeded");
-            case LOST -> new Plan.Refusal(SeedStatus.LOST);
+            case LOST -> new Plan.Refusal<>(SeedStatus.LOST);
             case WAITING ->
                 obstacle(backup, request, cluster)
                         .orElseGet(() ->
@@ -45,7 +45,7 @@ final class SeedPlanner {
         };
     }
 
-    private static Optional<Plan> obstacle(Checkpoint backup, Request request, Cluster cluster) {
+    private static Optional<Plan<Step.OfCheckpoint>> obstacle(Checkpoint backup, Request request, Cluster cluster) {
         if (request.only().isPresent()) {
             return Optional.of(convert("only a part of it is restored"));
         }
@@ -60,7 +60,7 @@ final class SeedPlanner {
         return backup.canSeed() ? Optional.empty() : Optional.of(convert("it has an older data format"));
     }
 
-    private static Plan formed(Checkpoint backup, Request request, Cluster cluster) {
+    private static Plan<Step.OfCheckpoint> formed(Checkpoint backup, Request request, Cluster cluster) {
         if (cluster.seeded() == Seeded.UNFINISHED) {
             return request.isJob() || (request.resumes() && request.only().isEmpty())
                     ? steps(
@@ -68,32 +68,32 @@ final class SeedPlanner {
                             backup.keyspaces().stream()
                                     .filter(cluster.closedKeyspaces()::contains)
                                     .toList())
-                    : new Plan.Refusal(
+                    : new Plan.Refusal<>(
                             "a restore of this checkpoint is running, or was interrupted; nothing was changed. Finish an interrupted one with "
                                     + request.commands().restore(Optional.empty(), true, false) + ".");
         }
         // Only the Job's last mark is missing.
         return cluster.seeded() == Seeded.FINISHED && request.isJob()
-                ? new Plan.Steps(List.of(), List.of(), List.of())
+                ? new Plan.Steps<>(List.of(), List.of(), List.of())
                 : convert("the cluster has formed already");
     }
 
     /** A store makes no backup while {@code default} is being restored, so {@code default} opens last. */
-    private static Plan steps(List<Step> first, Collection<String> keyspaces) {
-        List<Step> steps = new ArrayList<>(first);
+    private static Plan<Step.OfCheckpoint> steps(List<Step.OfCheckpoint> first, Collection<String> keyspaces) {
+        List<Step.OfCheckpoint> steps = new ArrayList<>(first);
         keyspaces.forEach(name -> steps.add(new Step.Count(name)));
         keyspaces.stream()
                 .sorted(Comparator.comparing(Contents.DEFAULT::equals))
                 .forEach(name -> steps.add(new Step.Open(name)));
         steps.add(new Step.OpenKeys());
-        return new Plan.Steps(List.copyOf(steps), List.of(), List.of());
+        return new Plan.Steps<>(List.copyOf(steps), List.of(), List.of());
     }
 
-    private static Plan convert(String why) {
-        return new Plan.Steps(List.of(new Step.Convert(why)), List.of(), List.of());
+    private static Plan<Step.OfCheckpoint> convert(String why) {
+        return new Plan.Steps<>(List.of(new Step.Convert(why)), List.of(), List.of());
     }
 
-    private static Plan later(String cause) {
-        return new Plan.Wait(cause + "; nothing was changed", Optional.of(cause));
+    private static Plan<Step.OfCheckpoint> later(String cause) {
+        return new Plan.Wait<>(cause + "; nothing was changed", Optional.of(cause));
     }
 }

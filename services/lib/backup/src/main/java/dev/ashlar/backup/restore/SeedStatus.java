@@ -54,8 +54,8 @@ public record SeedStatus(SeedState state, int shards, int replicas, OptionalLong
     }
 
     /** The plan for a cluster that is {@link SeedState#FORMING}. */
-    static Plan awaitForming(ApiClient stores) throws InterruptedException {
+    static <S extends Step> Plan<S> awaitForming(ApiClient stores) throws InterruptedException {
         String cause = forming(JsonValue.of(stores.ask(Call.get("/v1/cluster"))));
-        return new Plan.Wait(cause + "; nothing was changed", Optional.of(cause));
+        return new Plan.Wait<>(cause + "; nothing was changed", Optional.of(cause));
     }
 }

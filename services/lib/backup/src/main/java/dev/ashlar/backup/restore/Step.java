@@ -6,6 +6,12 @@ import dev.ashlar.backup.file.Contents;
 
 /** One step of a restore. Each can be repeated after an interruption. */
 public sealed interface Step {
+    /** A step that {@link Restore} executes. */
+    sealed interface Logical extends Step {}
+
+    /** A step that {@link CheckpointRestore} executes. */
+    sealed interface OfCheckpoint extends Step {}
+
     /** What happens in {@code /v1/kv} to a shared key with a lease. Without its row the key would never expire. */
     enum Leased {
         WRITTEN,
@@ -16,16 +22,16 @@ public sealed interface Step {
         LEFT_OUT
     }
 
-    record SetLimits(String keyspace, boolean isNew, long quotaBytes, long requestsPerS) implements Step {}
+    record SetLimits(String keyspace, boolean isNew, long quotaBytes, long requestsPerS) implements Logical {}
 
-    record Close(String keyspace, OptionalInt number, String restoreId, boolean endsLeases) implements Step {}
+    record Close(String keyspace, OptionalInt number, String restoreId, boolean endsLeases) implements Logical {}
 
     /** @param isRepeated whether an earlier attempt may have raised them */
-    record RaiseRevisions(boolean isRepeated) implements Step {}
+    record RaiseRevisions(boolean isRepeated) implements Logical {}
 
-    record MarkBegun() implements Step {}
+    record MarkBegun() implements Logical {}
 
-    record CloseKeys() implements Step {}
+    record CloseKeys() implements Logical {}
 
     /**
      * Writes {@code /v1/kv} and the closed keyspaces.
@@ -33,30 +39,30 @@ public sealed interface Step {
      * @param fillsKeyTable whether {@code default} is closed and has the keys of {@code /v1/kv}
      * @param leavesDefaultEmpty whether {@code default} gets none of the shared keys
      */
-    record WriteAll(Leased leased, boolean fillsKeyTable, boolean leavesDefaultEmpty) implements Step {}
+    record WriteAll(Leased leased, boolean fillsKeyTable, boolean leavesDefaultEmpty) implements Logical {}
 
     /** @param reportsMissing whether nothing else shows that the restore has written the keys */
-    record LookUpKeys(boolean reportsMissing) implements Step {}
+    record LookUpKeys(boolean reportsMissing) implements Logical {}
 
-    record WriteKeyspace(String source, String keyspace) implements Step {}
+    record WriteKeyspace(String source, String keyspace) implements Logical {}
 
     record WritePrefix(Request.Selection only, long bytes, OptionalInt number, int requestsPerS, boolean takesTtls)
-            implements Step {}
+            implements Logical {}
 
-    record Count(String keyspace) implements Step {}
+    record Count(String keyspace) implements Logical, OfCheckpoint {}
 
-    record Open(String keyspace) implements Step {}
+    record Open(String keyspace) implements Logical, OfCheckpoint {}
 
-    record OpenKeys() implements Step {}
+    record OpenKeys() implements Logical, OfCheckpoint {}
 
     /** For a logical backup and a cluster that waits for a restore. The plan is made again afterwards. */
-    record FormClosed() implements Step {}
+    record FormClosed() implements Logical {}
 
-    record Convert(String why) implements Step {}
+    record Convert(String why) implements OfCheckpoint {}
 
-    record SendSeed() implements Step {}
+    record SendSeed() implements OfCheckpoint {}
 
-    record AwaitReplicas() implements Step {}
+    record AwaitReplicas() implements Logical, OfCheckpoint {}
 
     /** The step as {@code --dry-run} prints it. */
     default String text() {

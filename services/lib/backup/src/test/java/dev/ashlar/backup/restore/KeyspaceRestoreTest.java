@@ -104,6 +104,6 @@ class KeyspaceRestoreTest {
                 request,
                 new Restore.Settings(TIMEOUT, Optional.empty()),
                 notes::add);
-        return restore.run(restore.plan(), silent());
+        return restore.plan().run(silent());
     }
 }

@@ -82,13 +82,14 @@ class PlannerTest {
         only=a prefix      | a=IN_USE needs=41 old        | prefix
         """)
     void steps(String request, String cluster, String expected) {
-        assertThat(plan(request, cluster))
-                .isInstanceOfSatisfying(Plan.Steps.class, plan -> assertThat(plan.steps().stream()
-                                        .map(PlannerTest::brief)
-                                        .collect(Collectors.joining(" "))
-                                        .replace("default", "d")
-                                + " conflict".repeat(plan.conflicts().size()))
-                        .isEqualTo(expected));
+        Plan.Steps<Step.Logical> plan = (Plan.Steps<Step.Logical>) plan(request, cluster);
+
+        assertThat(plan.steps().stream()
+                                .map(PlannerTest::brief)
+                                .collect(Collectors.joining(" "))
+                                .replace("default", "d")
+                        + " conflict".repeat(plan.conflicts().size()))
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest(name = "{0} with {1}")
@@ -133,7 +134,7 @@ class PlannerTest {
         "only=a prefix, a=IN_USE needs=41 old, the room is unverified"
     })
     void doubtfulRoomIsNoted(String request, String cluster, String words) {
-        assertThat(((Plan.Steps) plan(request, cluster)).notes())
+        assertThat(((Plan.Steps<Step.Logical>) plan(request, cluster)).notes())
                 .singleElement()
                 .asString()
                 .contains(words);
@@ -156,7 +157,7 @@ class PlannerTest {
                         "`ashlar --context prod restore 'my file' --only-keyspace a --prefix 'it'\\''s $x' --user root`");
     }
 
-    private Plan plan(String request, String cluster) {
+    private Plan<Step.Logical> plan(String request, String cluster) {
         Map<String, String> asked = facts(request);
         Optional<Request.Selection> only = Optional.ofNullable(asked.get("only"))
                 .map(source -> new Request.Selection(
@@ -220,7 +221,7 @@ class PlannerTest {
                 .collect(Collectors.toMap(fact -> fact[0], fact -> fact[fact.length - 1], (_, later) -> later));
     }
 
-    private static String brief(Step step) {
+    private static String brief(Step.Logical step) {
         return switch (step) {
             case Step.SetLimits limits -> "+" + limits.keyspace();
             case Step.Close close -> "[" + close.keyspace() + (close.endsLeases() ? "!" : "");
@@ -234,7 +235,7 @@ class PlannerTest {
             case Step.Count count -> "#" + count.keyspace();
             case Step.Open open -> open.keyspace() + "]";
             case Step.OpenKeys _ -> "kv]";
-            case Step.FormClosed _, Step.Convert _, Step.SendSeed _, Step.AwaitReplicas _ -> step.text();
+            case Step.FormClosed _, Step.AwaitReplicas _ -> step.text();
         };
     }
 }

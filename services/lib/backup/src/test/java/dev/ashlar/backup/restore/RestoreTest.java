@@ -512,10 +512,10 @@ class RestoreTest {
                     options,
                     new Restore.Settings(TIMEOUT, Optional.empty()),
                     notes::add);
-            Plan.Steps plan = restore.plan();
+            Restorer.Prepared plan = restore.plan();
             Files.write(file, later);
             afterPlan.run();
-            return restore.run(plan, progress);
+            return plan.run(progress);
         }
     }
 }

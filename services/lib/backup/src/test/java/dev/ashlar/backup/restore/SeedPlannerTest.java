@@ -52,8 +52,9 @@ class SeedPlannerTest {
                         SeedPlanner.plan(backup(4), FRESH, cluster(SeedState.FORMED, SeedPlanner.Seeded.NO)),
                         SeedPlanner.plan(backup(4), RESUME, cluster(SeedState.FORMED, SeedPlanner.Seeded.FINISHED)),
                         SeedPlanner.plan(backup(4), JOB, cluster(SeedState.UNKNOWN, SeedPlanner.Seeded.NO))))
-                .allSatisfy(plan ->
-                        assertThat(((Plan.Steps) plan).steps()).singleElement().isInstanceOf(Step.Convert.class));
+                .allSatisfy(plan -> assertThat(((Plan.Steps<Step.OfCheckpoint>) plan).steps())
+                        .singleElement()
+                        .isInstanceOf(Step.Convert.class));
     }
 
     @Test
@@ -69,7 +70,7 @@ class SeedPlannerTest {
                         new Step.OpenKeys())
                 .isEqualTo(steps(JOB, interrupted));
         assertThat(List.of(FRESH, ONE_KEYSPACE)).allSatisfy(request -> assertThat(
-                        ((Plan.Refusal) SeedPlanner.plan(backup(4), request, interrupted)).why())
+                        ((Plan.Refusal<Step.OfCheckpoint>) SeedPlanner.plan(backup(4), request, interrupted)).why())
                 .contains("`ashlar restore a.backup --resume`"));
     }
 
@@ -86,11 +87,11 @@ class SeedPlannerTest {
                         state -> assertThat(SeedPlanner.plan(backup(4), RESUME, cluster(state, SeedPlanner.Seeded.NO)))
                                 .isInstanceOf(Plan.Wait.class));
         assertThat(SeedPlanner.plan(backup(4), RESUME, cluster(SeedState.LOST, SeedPlanner.Seeded.NO)))
-                .isEqualTo(new Plan.Refusal(SeedStatus.LOST));
+                .isEqualTo(new Plan.Refusal<>(SeedStatus.LOST));
     }
 
-    private static List<Step> steps(Request request, SeedPlanner.Cluster cluster) {
-        return ((Plan.Steps) SeedPlanner.plan(backup(4), request, cluster)).steps();
+    private static List<Step.OfCheckpoint> steps(Request request, SeedPlanner.Cluster cluster) {
+        return ((Plan.Steps<Step.OfCheckpoint>) SeedPlanner.plan(backup(4), request, cluster)).steps();
     }
 
     private static SeedPlanner.Cluster cluster(SeedState state, SeedPlanner.Seeded seeded) {

@@ -9,10 +9,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -39,6 +41,7 @@ public final class RestoreProxy implements AutoCloseable {
     private int chosenNumber;
     private Supplier<Fate> action = () -> Fate.PASSES;
     private boolean isBroken;
+    private String undercounted = "";
 
     public RestoreProxy(String store) throws IOException {
         this.store = store;
@@ -63,6 +66,11 @@ public final class RestoreProxy implements AutoCloseable {
 
     public void reset() {
         at("", 0, () -> Fate.PASSES);
+    }
+
+    /** Lowers each count of a keyspace by one, as if the cluster had lost a key. */
+    synchronized void undercount(String keyspace) {
+        undercounted = keyspace;
     }
 
     /** Fails all further requests. */
@@ -90,7 +98,9 @@ public final class RestoreProxy implements AutoCloseable {
             if (fate != Fate.FAILS_BEFORE) {
                 HttpResponse<byte[]> response = forward(exchange, body);
                 if (!isBroken) {
-                    respond(exchange, response);
+                    boolean lowers = kind.equals("POST count")
+                            && exchange.getRequestURI().getPath().endsWith("/" + undercounted + "/rows");
+                    respond(exchange, response, lowers ? lowered(response.body()) : response.body());
                     return;
                 }
             }
@@ -120,14 +130,20 @@ public final class RestoreProxy implements AutoCloseable {
         return client.sendAsync(request.build(), BodyHandlers.ofByteArray()).join();
     }
 
-    private static void respond(HttpExchange exchange, HttpResponse<byte[]> response) throws IOException {
+    private static byte[] lowered(byte[] count) {
+        return Pattern.compile("(?<=\"keys\":)\\d+")
+                .matcher(new String(count, StandardCharsets.UTF_8))
+                .replaceFirst(keys -> Long.toString(Long.parseLong(keys.group()) - 1))
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void respond(HttpExchange exchange, HttpResponse<byte[]> response, byte[] body) throws IOException {
         for (String name : List.of("Content-Type", "Ashlar-Revision", "Ashlar-Expires-In-Ms")) {
             response.headers().firstValue(name).ifPresent(value -> exchange.getResponseHeaders()
                     .set(name, value));
         }
-        int length = response.body().length;
-        exchange.sendResponseHeaders(response.statusCode(), length == 0 ? -1 : length);
-        exchange.getResponseBody().write(response.body());
+        exchange.sendResponseHeaders(response.statusCode(), body.length == 0 ? -1 : body.length);
+        exchange.getResponseBody().write(body);
     }
 
     @Override

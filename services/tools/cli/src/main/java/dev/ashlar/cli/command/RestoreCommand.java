@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 import dev.ashlar.backup.file.Conversion;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.restore.CommandLines;
-import dev.ashlar.backup.restore.Plan;
 import dev.ashlar.backup.restore.RefusedException;
 import dev.ashlar.backup.restore.Request;
 import dev.ashlar.backup.restore.Restore;
@@ -122,7 +121,7 @@ public final class RestoreCommand implements Command {
                     request,
                     settings,
                     note -> err.println(label + note));
-            Plan.Steps plan = restore.plan();
+            Restorer.Prepared plan = restore.plan();
             if (given.has("--dry-run")) {
                 return print(session, plan);
             }
@@ -188,7 +187,7 @@ public final class RestoreCommand implements Command {
                 given.has("--resume"), given.has("--separate-apis"), only, false, new CommandLines(connection, file));
     }
 
-    private static int print(Session session, Plan.Steps plan) {
+    private static int print(Session session, Restorer.Prepared plan) {
         PrintStream out = new MessageStream(session.terminal().out());
         List<String> steps = plan.steps().stream().map(Step::text).toList();
         if (session.output() == OutputFormat.json) {
@@ -201,10 +200,10 @@ public final class RestoreCommand implements Command {
         return ExitCode.OK.number();
     }
 
-    private static Restore.Result write(PrintStream err, Restorer restore, Plan.Steps plan, Request request)
+    private static Restore.Result write(PrintStream err, Restorer restore, Restorer.Prepared plan, Request request)
             throws InterruptedException {
         try {
-            return restore.run(plan, Progress.onTerminal(err, "restore"));
+            return plan.run(Progress.onTerminal(err, "restore"));
         } catch (Conversion.ImpossibleException impossible) {
             throw new CliException(ExitCode.REFUSED, impossible.getMessage() + ". " + next(restore, request));
         } catch (IOException changed) {
