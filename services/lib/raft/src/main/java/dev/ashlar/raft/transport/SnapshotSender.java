@@ -17,9 +17,12 @@ import dev.ashlar.raft.SnapshotFiles;
 
 /** Sends the files of a snapshot as records. Blocks; buffers one chunk at a time. */
 final class SnapshotSender {
+    /** Each record is a new array, and a native executable maps new pages for each array above 128 KiB. */
+    static final int CHUNK_BYTES = 120 << 10;
+
     private final SnapshotWire.Output out;
     private final LongAdder sentBytes;
-    private final byte[] chunk = new byte[TransportLimits.CHUNK_BYTES_MAX];
+    private final byte[] chunk = new byte[CHUNK_BYTES];
 
     SnapshotSender(SnapshotWire.Output out, LongAdder sentBytes) {
         this.out = out;

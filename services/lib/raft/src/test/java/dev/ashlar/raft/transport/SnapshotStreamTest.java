@@ -87,9 +87,13 @@ class SnapshotStreamTest {
         write("EMPTY", 0);
         write("000012.sst", (256 << 10) + 1);
         write("000013.sst", 256 << 10);
+        write("000014.sst", SnapshotSender.CHUNK_BYTES + 1);
+        write("000015.sst", SnapshotSender.CHUNK_BYTES);
         write("MANIFEST-000004", 3_000_000);
+
         assertThat(fetch(into).get(30, TimeUnit.SECONDS)).isEqualTo(INDEX);
-        assertSame(5);
+
+        assertSame(7);
         await().until(() -> closedSnapshots.get() == 1);
         assertThat(b.stats().snapshotsServed()).isEqualTo(1);
     }
