@@ -8,7 +8,7 @@ certificate_days=${DAYS:-365}
 
 install_cluster() { # [--s3-env FILE] [--secrets DIR] [--yes | --no-health-check]
   local s3_env='' secrets_folder=${HOME:-}/ashlar-secrets/$namespace health_check=ask
-  local missing_secrets='' auth_secret='' tls_secret='' ready_stores=''
+  local missing_secrets='' auth_secret='' tls_secret='' ready_stores='' named_folder=''
   read_install_options "$@"
   again=$(printed install "$@")
   check_pushed_overlay
@@ -28,7 +28,11 @@ install_cluster() { # [--s3-env FILE] [--secrets DIR] [--yes | --no-health-check
   wait_for has_first_objects
   if uses stop; then
     say "installed, and stopped by production/stop, so no key was written and no backup made. The next step:"
-    echo "  $(printed restore latest)"
+    if has_all_claims; then
+      echo "  $(printed switch "$(usual_environment)")  # starts the cluster on the claims that it has"
+    else
+      echo "  $(printed restore latest)"
+    fi
     return
   fi
   wait_for has_server_secrets
@@ -56,7 +60,7 @@ read_install_options() {
         [[ -n ${2:-} && $2 != -* ]] || install_refused "$1 needs a path"
         path=$2
         [[ $path == /* ]] || path=$OLDPWD/$path # bin/rollout has changed to the repository's root
-        if [ "$1" = --secrets ]; then secrets_folder=${path%/}; else s3_env=$path; fi
+        if [ "$1" = --secrets ]; then secrets_folder=${path%/} named_folder=1; else s3_env=$path; fi
         shift
         ;;
       *) install_refused "install has no option '$1', only --s3-env FILE, --secrets DIR, --yes and --no-health-check" ;;
@@ -98,7 +102,7 @@ check_pushed_overlay() {
 check_destination() {
   local wanted followed phase stores takeover="To let $production take it over: kubectl apply --server-side -k $production/bootstrap"
   [[ "$(application_value server)$(application_value name)" =~ ^(https://kubernetes.default.svc|in-cluster)$ ]] ||
-    install_refused "the Application deploys to another cluster than Argo CD's own: follow 'Install step by step' in docs/operations/overlay.md"
+    install_refused "the Application deploys to another cluster than Argo CD's own: see 'Install step by step' in docs/operations/overlay.md. An upgrade needs only its first two commands"
   say "installing $production into the namespace $namespace, with the kubectl context '$(kube config current-context || true)'"
   wanted=$(overlay_source)
   followed=$(object_field "$argocd" "applications.argoproj.io/$(application)" \
@@ -126,7 +130,7 @@ plan_health_check() {
   [ "$present" != "$wanted" ] || health_check=current
   [ "$health_check" = ask ] || return 0
   [[ $present != *health.apps_StatefulSet* ]] || effect='REPLACES YOUR OWN health check for the StatefulSets'
-  [[ $present != *status.ashlar.dev* ]] || effect="replaces another version of Ashlar's health check for the StatefulSets"
+  [[ $present != *status.ashlar.dev* ]] || effect="replaces another version of Ashlar's health check, with any edits of yours, for the StatefulSets"
   say "a patch of argocd-cm $effect of all applications. Without it, Argo CD can show Healthy for a cluster that has no quorum"
   has_terminal || install_refused "there is no terminal to ask: add --yes to patch argocd-cm, or --no-health-check"
   ask 'Patch argocd-cm? [y/N]'
@@ -139,10 +143,14 @@ plan_health_check() {
 health_patch() { kube_loud -n "$argocd" patch configmap argocd-cm --patch-file "$own_manifests/argocd/health.yaml" "$@"; }
 
 patch_health_check() {
-  local earlier
+  local earlier file
   earlier=$(object_field "$argocd" configmap/argocd-cm '{.data.resource\.customizations\.health\.apps_StatefulSet}') ||
     install_refused "cannot read argocd-cm in $argocd"
-  [[ -z $earlier || $earlier == *status.ashlar.dev* ]] || say "replacing this health check:"$'\n'"$earlier"
+  if [ -n "$earlier" ]; then
+    file=$(git rev-parse --absolute-git-dir)/health-check-$(date -u +%Y%m%d-%H%M%S).lua
+    printf '%s\n' "$earlier" > "$file"
+    say "the earlier health check is saved in $file"
+  fi
   health_patch || install_refused "cannot patch argocd-cm: leave that to Argo CD's administrator, and add --no-health-check"
 }
 
@@ -187,13 +195,26 @@ plan_secrets() {
 check_secrets_folder() { # SECRET FILE
   local parent=$secrets_folder owner=$secrets_folder/owner
   [[ ${ready_stores:-0} == 0 || -f $secrets_folder/$2 ]] ||
-    install_refused "the stores run without the Secret $1, and a new one would lock out their clients. Create it, or name its folder with --secrets"
+    install_refused "the stores run without the Secret $1, and a new one would lock out their clients. Create it, or name its folder with --secrets. To turn TLS on, stop the cluster first"
   [[ ! -f $owner || $(< "$owner") == "$(overlay_source)" ]] ||
     install_refused "$secrets_folder has the secrets of '$(< "$owner")'. Name another folder with --secrets, or delete $owner if that cluster has moved here"
+  [ -n "$named_folder" ] || check_default_folder "$@"
   until [ -e "$parent" ]; do parent=$(dirname "$parent"); done
   [[ -d $parent && -w $parent ]] || install_refused "cannot write to $secrets_folder: name another folder with --secrets"
   [[ $(cd "$parent" && pwd -P)/ != "$root"/* ]] || git check-ignore -q "$secrets_folder/owner" ||
     install_refused "$secrets_folder is in this repository, where it could be committed: name another folder with --secrets"
+}
+
+api_server() { kube config view --minify -o 'jsonpath={.clusters[0].cluster.server}' || true; }
+
+# A cluster that is rebuilt must get its old secrets, and a new cluster must not get those of another.
+check_default_folder() { # SECRET FILE
+  if uses '(stop|restore)' && ! uses beside; then
+    [ -f "$secrets_folder/$2" ] ||
+      install_refused "the Secret $1 is missing, and $secrets_folder has no $2. Name the saved folder with --secrets. If the named folder lacks it too, a new one is made, which all clients then need"
+  elif [ -f "$secrets_folder/$2" ] && ! api_server | cmp -s - "$secrets_folder/api-server"; then
+    install_refused "$secrets_folder was not made for this Kubernetes cluster, so check the context. To use that folder or a new one, name it with --secrets"
+  fi
 }
 
 # kubectl keeps quotes and trailing blanks in a value, and fills a bare name from its own environment.
@@ -229,12 +250,16 @@ create_secrets() {
 # Unlike `apply`, `create` fails if somebody else has made the Secret meanwhile.
 create_secret() { kube_loud -n "$namespace" create secret generic "$@" || install_failed "cannot create the Secret $1"; }
 
-claim_secrets_folder() { (umask 077 && mkdir -p "$secrets_folder" && overlay_source > "$secrets_folder/owner"); }
+claim_secrets_folder() (
+  umask 077
+  mkdir -p "$secrets_folder" && overlay_source > "$secrets_folder/owner" && api_server > "$secrets_folder/api-server"
+)
 
 # tokens.json moves last, so an interrupted run leaves no hash without its token.
 provide_tokens() {
   claim_secrets_folder || return
   [ ! -f "$secrets_folder/tokens.json" ] || { say "using the tokens in $secrets_folder"; return; }
+  say "making new tokens in $secrets_folder"
   "$own_manifests/components/auth/make-tokens" "$scratch/tokens" admin:admin 2> "$scratch/issued" > /dev/null &&
     (umask 077 && sed -n 's/^admin: //p' "$scratch/issued" | tr -d '\n' > "$scratch/tokens/admin-token") &&
     mv "$scratch"/tokens/*-token "$scratch/tokens/tokens.json" "$secrets_folder/"
@@ -242,6 +267,7 @@ provide_tokens() {
 
 provide_certificate() {
   claim_secrets_folder || return
+  [ -f "$secrets_folder/ca.crt" ] || say "making a new CA in $secrets_folder"
   if openssl x509 -checkend 86400 -in "$secrets_folder/tls.crt" > /dev/null 2>&1; then
     say "using the certificate in $secrets_folder"
   elif [[ -f $secrets_folder/ca.crt && ! -f $secrets_folder/ca.key ]]; then
@@ -287,7 +313,7 @@ check_service() {
     if uses s3 && ! grep -qE '[ ,]bucket ' <<< "$backups"; then
       install_failed "no backup has reached the bucket. Once the credentials may write there, run $(printed backup)"
     fi
-    say "backups exist, so no key was written and no backup made. If this cluster lacks their data: $(printed restore)"
+    say "backups exist, so no key was written and no backup made. If this cluster lacks their data: $(printed restore latest)"
     return
   fi
   wait_for key_request '200|201' '?ttl=1h' -X PUT --data-binary "$value"
@@ -295,6 +321,7 @@ check_service() {
   [ "$(< "$scratch/response")" = "$value" ] || install_failed "the key $install_key does not have the value that was just written"
   say "wrote and read the key $install_key, which expires in an hour"
   make_backup
+  ! uses archiver || say "the archive was not searched. If it has the data of a lost cluster: $(printed restore latest)"
 }
 
 # The token goes into a file, since other users can read a command's arguments.
@@ -361,9 +388,9 @@ print_connection() {
     echo "  kubectl -n $namespace get secret $tls_secret -o 'jsonpath={.data.ca\\.crt}' | base64 -d > \"\$ASHLAR_CA_FILE\""
   fi
   echo "  curl --retry 5 --retry-connrefused${tls_secret:+ --cacert \"\$ASHLAR_CA_FILE\"} -H \"Authorization: Bearer \$ASHLAR_TOKEN\" $scheme://localhost:8080/v1/kv"
-  [ -z "$own_files" ] || echo "Keep a copy of $secrets_folder in a safe place: backups contain no tokens or certificates."
+  [ -z "$own_files" ] || echo "Keep a safe copy of $secrets_folder, and renew it after each change: backups contain no tokens or certificates."
   if [[ -n $own_ca && -f $secrets_folder/ca.key ]]; then
-    echo "The certificate expires on $(secret_file "$tls_secret" tls.crt | openssl x509 -noout -enddate | cut -d = -f 2). Renew it before then:"
+    echo "The certificate expires on $(secret_file "$tls_secret" tls.crt | openssl x509 -noout -enddate | cut -d = -f 2). Renew it before then, in the context '$(kube config current-context)':"
     printf '  NAMESPACE=%s%s DAYS=%s %q %s | sh\n' "$namespace" "${domain:+ DOMAIN=$domain}" "$certificate_days" \
       "$own_manifests/components/tls/make-certificates" "$folder"
   fi

@@ -20,7 +20,7 @@ class InstallTest {
             [ "$1" != -n ] || shift 2
             cd "${0%/*}/cluster"
             case "$*" in
-              config*) echo test ;;
+              config*) echo "${CONTEXT:-first}" ;;
               get*) [ ! -e "${2##*/}" ] || cat "${2##*/}" ;;
               patch*--dry-run*) echo current ;;
               patch*) echo current > argocd-cm; echo patch >> ../changes ;;
@@ -69,7 +69,7 @@ class InstallTest {
         user.run(INSTALL + OPTIONS);
         user.run("mv ../cluster ../lost && mkdir ../cluster && OVERLAY=kv bin/rollout switch stopped");
 
-        String said = user.run("WAIT=60" + INSTALL + OPTIONS);
+        String said = user.run("CONTEXT=second WAIT=60" + INSTALL + OPTIONS);
 
         assertThat(said).endsWith("bin/rollout restore latest");
         assertThat(user.run("diff -r ../lost ../cluster")).isEmpty();
@@ -79,7 +79,18 @@ class InstallTest {
     void aListedRestoreGetsNoKeyAndNoBackup() throws Exception {
         user.run("OVERLAY=kv bin/rollout switch recovery");
 
-        assertThat(user.run("WAIT=60" + INSTALL + OPTIONS)).contains("no key was written", "port-forward");
+        String said = user.run("WAIT=60" + INSTALL + OPTIONS + "--secrets ../new");
+
+        assertThat(said).contains("making new tokens", "no key was written", "port-forward");
+    }
+
+    @Test
+    void anotherKubernetesClusterDoesNotGetTheSecretsByDefault() throws Exception {
+        user.run(INSTALL + OPTIONS + "&& rm ../cluster/*");
+
+        assertThat(user.refused("CONTEXT=second" + INSTALL + OPTIONS)).contains("check the context");
+
+        assertThat(user.file("../cluster")).isEmptyDirectory();
     }
 
     @Test
@@ -127,6 +138,7 @@ class InstallTest {
             echo elsewhere main kv > ../cluster/ashlar       | ''             | follows 'elsewhere main kv'
             echo store:3 > ../cluster/store                  | ''             | without this Application
             mkdir ../cluster/ashlar-auth                     | ''             | cannot tell whether
+            OVERLAY=kv bin/rollout switch stopped            | ''             | Name the saved folder
             echo export A=b >> ../s3.env                     | ''             | line 3
             mkdir ../s; echo staging > ../s/owner            | --secrets ../s | has the secrets of 'staging'
             true                                             | --secrets s    | could be committed
