@@ -221,7 +221,7 @@ check_default_folder() { # SECRET FILE
 read_s3_env() { # SECRET
   local line
   [ -n "$s3_env" ] ||
-    install_refused "the Secret $1 is missing: add --s3-env FILE, with the lines ASHLAR_S3_URL=..., AWS_REGION=..., AWS_ACCESS_KEY_ID=... and AWS_SECRET_ACCESS_KEY=..."
+    install_refused "the Secret $1 is missing: add --s3-env FILE, with a line NAME=VALUE for ASHLAR_S3_URL, AWS_REGION, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
   sed 's/^[[:space:]]*//; s/[[:space:]]*$//' "$s3_env" > "$scratch/s3.env" || install_refused "cannot read $s3_env"
   line=$(sed -En "/^(#|\$|[A-Za-z_][A-Za-z0-9_]*=[^\"'[:space:]]*\$)/!=" "$scratch/s3.env")
   [ -z "$line" ] || install_refused "line ${line%%$'\n'*} of $s3_env must be NAME=VALUE, without export, quotes or blanks"
@@ -316,7 +316,7 @@ check_service() {
     say "backups exist, so no key was written and no backup made. If this cluster lacks their data: $(printed restore latest)"
     return
   fi
-  wait_for key_request '200|201' '?ttl=1h' -X PUT --data-binary "$value"
+  wait_for key_request '200|201' '?ttl=1h' -X PUT -H 'Content-Type: text/plain' --data-binary "$value"
   wait_for key_request 200
   [ "$(< "$scratch/response")" = "$value" ] || install_failed "the key $install_key does not have the value that was just written"
   say "wrote and read the key $install_key, which expires in an hour"

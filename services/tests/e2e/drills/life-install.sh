@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154,SC2034,SC2016 # sourced by ../run; the operator's shell expands the commands
 # The three commands of docs/operations/install.md, as they are written, and those that the install prints. The install
 # refuses mistakes before it changes anything, and can be repeated. After the loss of the namespace it leaves the backups
-# alone, and the scripts in the user's repository restore them.
+# alone, and the scripts in the user's repository restore them. FORWARD_PORT replaces the local port 8080.
 # Environment: production
 in_production && on_test_cluster || return 0
 uninstall
@@ -41,10 +41,15 @@ as_operator "! $install" n
 has_said 'delete secret ashlar-s3'
 ! has_current_health_check || die "argocd-cm was patched against the answer"
 as_operator "$(grep -o 'kubectl -n ashlar delete secret ashlar-s3' "$work/said")"
-write_s3_env "$S3_SECRET"
+
+# A key that only reads leaves the backup in the claim, which a second install must not take for success.
+S3_KEY_ID=reader write_s3_env "$S3_SECRET"
+is_refused "$install --no-health-check" 'the backup has failed'
+is_refused "$install --no-health-check" 'no backup has reached the bucket'
+s3_secret
+rollout backup
 as_operator "$install --no-health-check"
-has_said 'wrote and read the key'
-seen "a wrong key for the bucket fails the install, and its advice cures that"
+seen "the install fails until a backup has reached the bucket"
 
 # The install from nothing
 remove_cluster
@@ -58,11 +63,11 @@ seen "installed in $(ms_since "$began")"
 has_current_health_check || die "argocd-cm was not patched"
 admin_token=$(cat "$saved/admin-token")
 ! grep -qF -- "$admin_token" "$work/said" || die "the token was printed"
-as_operator "trap 'kill %1' EXIT; $(sed -n '/^  kubectl .* port-forward/,/^  curl/p' "$work/said")"
+as_operator "trap 'kill %1' EXIT; $(sed -n '/^  kubectl .* port-forward/,/^  curl/p' "$work/said" | sed "s/8080/${FORWARD_PORT:-8080}/")"
 has_said ashlar/install-check
 connect_client "$saved/ca.crt"
 in_client "curl -fsS -K /tmp/curlrc -D - $(service_url)/v1/kv/ashlar/install-check" | grep -i '^Ashlar-Expires-In-Ms' || die "the key does not expire"
-becomes_healthy
+wait_app store 300
 first_backup=$(listed_backups)
 
 # Repeated, without a terminal
@@ -97,6 +102,6 @@ remove_cluster
 as_operator 'export OVERLAY=ashlar; WAIT=0 ashlar/upstream/bin/rollout switch stopped'
 as_operator "ASHLAR=ashlar/upstream; $install"
 as_operator "$(grep 'rollout restore latest$' "$work/said") --yes"
-becomes_healthy
+wait_app store 300
 reads "$(service_url)" life/installed kept
 seen "restored by the copied scripts"
