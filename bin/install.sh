@@ -247,8 +247,8 @@ create_secrets() {
   [ -z "$others" ] || install_failed "create these Secrets in $namespace yourself (docs/operations/secrets.md):$others"
 }
 
-# Unlike `apply`, `create` fails if somebody else has made the Secret meanwhile.
-create_secret() { kube_loud -n "$namespace" create secret generic "$@" || install_failed "cannot create the Secret $1"; }
+# Unlike `apply`, `create` fails if somebody else has made the Secret meanwhile. make-tokens later uses `apply`.
+create_secret() { kube_loud -n "$namespace" create secret generic "$@" --save-config || install_failed "cannot create the Secret $1"; }
 
 claim_secrets_folder() (
   umask 077
@@ -314,6 +314,7 @@ check_service() {
       install_failed "no backup has reached the bucket. Once the credentials may write there, run $(printed backup)"
     fi
     say "backups exist, so no key was written and no backup made. If this cluster lacks their data: $(printed restore latest)"
+    warn_of_missing_backup
     return
   fi
   wait_for key_request '200|201' '?ttl=1h' -X PUT -H 'Content-Type: text/plain' --data-binary "$value"
@@ -394,5 +395,4 @@ print_connection() {
     printf '  NAMESPACE=%s%s DAYS=%s %q %s | sh\n' "$namespace" "${domain:+ DOMAIN=$domain}" "$certificate_days" \
       "$own_manifests/components/tls/make-certificates" "$folder"
   fi
-  uses beside || warn_of_missing_backup
 }

@@ -25,7 +25,9 @@ class InstallTest {
               patch*--dry-run*) echo current ;;
               patch*) echo current > argocd-cm; echo patch >> ../changes ;;
               apply*) echo apply >> ../changes ;;
-              'create secret'*) for file in "${@:5}"; do cat "${file#*=}" || exit; done > "$4"; echo "$4" >> ../changes ;;
+              'create secret'*)
+                for word; do [[ $word != --from-* ]] || cat "${word#*=}" || exit; done > "$4"
+                echo "$4" >> ../changes ;;
               *) exit 1 ;;
             esac
             """;
