@@ -43,7 +43,8 @@ await_job() { # JOB CONTAINER [SECONDS]
     result=$(job_state "$1") job_line="waiting for the Job $1, which is not in $namespace yet" uid='' running=''
     if [ "$result" != Missing ]; then
       IFS='|' read -r pod uid running reason <<< "$(job_pod "$1" "$2")"
-      job_line=$(kube -n "$namespace" logs "$pod" -c "$2" --tail=1) || job_line=''
+      # A JVM's warnings go to standard error, so they can appear after the result.
+      job_line=$(kube -n "$namespace" logs "$pod" -c "$2" --tail=10 | grep -v '^WARNING: ' | tail -n 1) || job_line=''
       if [ -z "$job_line" ]; then
         [ -n "$reason" ] || reason=$(if [ -n "$pod" ]; then newest_warning pod "$pod"; else newest_warning job "$1"; fi)
         job_line="the Job $1 has no output yet${reason:+: $reason}"
