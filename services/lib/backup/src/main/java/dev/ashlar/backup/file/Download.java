@@ -37,7 +37,7 @@ public final class Download {
         Backup writeTo(OutputStream out) throws IOException, InterruptedException;
     }
 
-    /** A source has given up a stalled store. If it is asked again, it begins anew with another replica. */
+    /** A source has given up a stalled store. If it is asked again, it starts over with another replica. */
     public static final class StalledException extends IOException {
         private static final long serialVersionUID = 1;
 

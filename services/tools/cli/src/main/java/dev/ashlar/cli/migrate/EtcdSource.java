@@ -19,6 +19,7 @@ import java.util.concurrent.Future;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 
 import dev.ashlar.cli.CliException;
@@ -383,7 +384,7 @@ final class EtcdSource implements Source {
                 ? is(failed, StatusException.UNAVAILABLE)
                         || is(failed, StatusException.DEADLINE_EXCEEDED)
                         || says(failed, "too many requests")
-                : !(failed instanceof Grpc.TooLargeException);
+                : !(failed instanceof Grpc.TooLargeException || failed instanceof InvalidProtocolBufferException);
     }
 
     private static boolean is(IOException failed, int code) {
