@@ -21,7 +21,8 @@ class RestoreGuardsTest {
                 *sync.revision*) echo "$(git rev-parse HEAD)|Succeeded|" ;;
                 *can-i*) echo yes ;;
                 *resourcequotas*) echo "${QUOTA:-}" | tr , '\\n' ;;
-                *statefulsets,deployments*) printf 'running %s\\n' 'store 2' 'coordinator 3' ;;
+                *'pods --field-selector'*)
+                  printf 'pod %s requests.cpu 0.1 limits.memory 512Mi 256Mi\\n' store-{0,1} coordinator-{0,1,2} ;;
                 *'jobs -o jsonpath'*) echo "${BACKUP:-}" ;;
                 *'job restore'*args*) echo "${ARGS-restore /backup/a.backup}" ;;
                 *'job restore'*completionTime*) echo 2020-01-01T00:00:00Z ;;
@@ -115,8 +116,7 @@ class RestoreGuardsTest {
     @ParameterizedTest
     @ValueSource(strings = {"mawk", "original-awk"})
     void theQuotaMustHaveRoomForTheJobAndTheMissingStore(String awk) throws Exception {
-        String quotas =
-                "limit a limits.memory 5Gi 3840Mi,limit b cpu 650m 0.5,limit c count/pods 6 5,limit d memory 3G 2Gi";
+        String quotas = "limit a limits.memory 5Gi,limit b cpu 650m,limit c count/pods 6,limit d memory 1G";
 
         String refusal = refused("PATH='%s' WAIT=1 QUOTA='%s' bin/rollout restore --yes"
                 .formatted(Programs.pathWithAwk(directory, awk), quotas));
