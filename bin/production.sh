@@ -26,6 +26,7 @@ drop() { unlist_component "$list" "$(component_pattern "$1")"; }
 last_value() { tr -d '\r' | sed -n "s/^ *$1=//p" | tail -n 1; } # NAME
 parameter() { last_value "$1" < "$parameters_file"; }
 set_parameter() { # NAME VALUE: an empty value removes the line
+  [[ -z $2 || $(parameter "$1") != "$2" ]] || return 0
   awk -v name="$1" -v value="$2" '$0 !~ "^ *" name "="; END { if (value != "") print name "=" value }' "$parameters_file" > "$scratch/edited"
   cat "$scratch/edited" > "$parameters_file"
 }

@@ -1,4 +1,4 @@
-# The one place that says how many pods run: one, three or five. Coordinators can be added but not removed.
+# The one place that says how many pods run: one, three or five. Their group is formed with so many, and keeps that number.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
