@@ -38,7 +38,7 @@ newest_warning() { # KIND NAME
 # Whether the Job completes. Sets `job_line` to the last line of its log, or to the reason why it has none. Without
 # SECONDS, the wait lasts as long as the container runs, and WAIT limits only the rest.
 await_job() { # JOB CONTAINER [SECONDS]
-  local until=$((SECONDS + ${3:-$wait_s})) shown='' uids='' result pod uid running reason
+  local until=$((SECONDS + ${3:-$wait_s})) began=$SECONDS shown='' uids='' result pod uid running reason
   while true; do
     result=$(job_state "$1") job_line="waiting for the Job $1, which is not in $namespace yet" uid='' running=''
     if [ "$result" != Missing ]; then
@@ -47,10 +47,11 @@ await_job() { # JOB CONTAINER [SECONDS]
       job_line=$(kube -n "$namespace" logs "$pod" -c "$2" --tail=10 | grep -v '^WARNING: ' | tail -n 1) || job_line=''
       if [ -z "$job_line" ]; then
         [ -n "$reason" ] || reason=$(if [ -n "$pod" ]; then newest_warning pod "$pod"; else newest_warning job "$1"; fi)
+        [[ $result != Running || $((SECONDS - began)) -ge 20 || $wait_s -lt 20 ]] || reason='' # most pass by themselves
         job_line="the Job $1 has no output yet${reason:+: $reason}"
       fi
     fi
-    [ "$job_line" = "$shown" ] || say "$job_line"
+    [ "$job_line" = "$shown" ] || say "${job_line%; nothing was restored}"
     shown=$job_line
     case $result in Complete) return 0 ;; Failed) return 1 ;; esac
     [[ -z $uid || $uids == *"$uid"* ]] || uids+=" $uid"

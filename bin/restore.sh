@@ -200,7 +200,7 @@ confirm_restore() {
 
   restore  $verified_line
   into     the namespace $namespace of the context $(kube config current-context || true)
-  deleting ${doomed_claims:-no claim, since none is left}
+  delete   ${doomed_claims:-no claim, since none is left}
 
 END
   [ -z "$(parameter restoreUnfinished)" ] || say 'an unfinished restore has begun to fill these claims'
@@ -209,7 +209,7 @@ END
     ask 'Make a last backup of the present data? It deletes no other backup. [Y/n]'
     [[ $reply != [Nn]* ]] || wants_last_backup=''
   fi
-  ask "All writes since that backup will be lost. To restore, type the namespace ($namespace):"
+  ask "The data returns to ${verified_file##*/}, without any later write. To restore, type the namespace ($namespace):"
   [ "$reply" != "$namespace" ] || return 0
   if uses stop && ! has_all_claims; then
     die "cancelled. The cluster stays stopped, and lacks its data. To restore it: $again"
@@ -275,5 +275,6 @@ end_restore() {
   editing=("${recovery_files[@]}")
   forget_restore
   commit_edits 'End the restore' '' 'restore done' || true
-  say 'done: the data is restored, and the cluster serves'
+  say 'done: the data is restored, and the cluster serves. Its pods are new, so restart any port-forward'
+  uses beside || say "when you have checked the data, back it up: $(printed backup)"
 }
