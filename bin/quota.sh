@@ -16,7 +16,7 @@ resources_path() { # PATH of the pod's spec
     printf ' %s' "$resource" "{$1.containers[*].resources.$resource}" \
       "{$1.initContainers[?(@.restartPolicy==\"Always\")].resources.$resource}"
   done
-  echo '{"\n"}'
+  printf %s '{"\n"}'
 }
 
 # Prints `pod NAME RESOURCES` for each pod, and `wanted NAME replicas=N RESOURCES` for each workload of a restore. A

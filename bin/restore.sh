@@ -136,7 +136,7 @@ choose_backup() {
     chosen_path=/backup
   elif [ -n "$asked_time" ] || uses recover; then
     recover_for_restore
-    [ "$asked_time" != latest ] || prefer_newer_backup
+    [ "$asked_time$asked_exclude" != latest ] || prefer_newer_backup # a backup would have the excluded keyspaces
   else
     ! uses archiver || say "taking the newest backup. For the later writes in the archive: $(printed restore latest)"
     chosen_path=/backup

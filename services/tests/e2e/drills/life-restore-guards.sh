@@ -66,4 +66,13 @@ as_printed "$(sed -n 's/.*present data later:/ /p' <<< "$said")" before-restore 
 reads "$(service_url)" latest/write kept
 listed=$(rollout backups)
 [[ $listed == *'claim  '*before-restore*claim,bucket* ]] || die "$listed"
+
+# The Job fails after the claims are gone, and the printed command runs it again.
+damage_saved_keys
+mutate broken '' pods "object.metadata.?generateName.orValue('') == 'restore-'" "op: 'add', value: '--unknown', \
+path: '/spec/containers/' + string(size(object.spec.containers) - 1) + '/args/-'"
+rollout_refuses 'the restore has failed' restore --yes --no-last-backup
+k delete mutatingadmissionpolicybinding,mutatingadmissionpolicy broken > /dev/null
+as_printed "$refusal" 'rollout restore'
+saved_keys_are_back
 obstacles_down
