@@ -14,6 +14,26 @@ auth: true
 # Argo CD renders the chart, set false and use gitops/components/auth/make-tokens.
 makeTokens: true
 
+logins:
+  # Pods and people log in as themselves (docs/operations/logins.md). Needs `auth`.
+  enabled: false
+  # The text of the file `access`, with lines such as `serviceaccount:shop/api write@team-a`. A change restarts no pod.
+  access: ''
+  # The audience of the pods' projected tokens. Default: the release's namespace.
+  audience:
+  oidc:
+    # The https URL of the provider with which people log in.
+    issuer:
+    # The client ID for which it issues their tokens, or several with commas.
+    audience:
+    # The provider's CA as PEM, unless it is a public one.
+    ca:
+    # Defaults: email and groups.
+    userClaim:
+    groupsClaim:
+    # The port that the NetworkPolicy opens. Default: that of the issuer. Behind a Service, give the port of its pods.
+    port:
+
 store:
   # Three or more. One or two are for a trial: shards then keep that number of replicas.
   replicas: 3

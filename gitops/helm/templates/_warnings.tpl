@@ -3,7 +3,7 @@
 {{- $service := list "replicas" "storage" "tag" "partition" "env" "resources" "nodeSelector" "tolerations" "affinity"
   "priorityClassName" "podAnnotations" "podLabels" "service" }}
 {{- $known := dict "store." $service "coordinator." $service "image." (list "registry" "prefix" "tag" "pullSecret")
-  "" (list "global" "enabled" "image" "auth" "makeTokens" "store" "coordinator" "etcd" "tls" "backup" "restore"
+  "" (list "global" "enabled" "image" "auth" "makeTokens" "logins" "store" "coordinator" "etcd" "tls" "backup" "restore"
     "pods" "rollout" "monitoring" "stopped" "zoneSpread" "separateNodes" "storageClass"
     "clusterDomain" "apiServerPort" "openshift") }}
 {{- range $path, $names := $known }}

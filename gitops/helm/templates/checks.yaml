@@ -24,3 +24,17 @@
 {{- if and (.Values.rollout).diskSize (not (.Values.rollout).automatic) }}
 {{- fail "rollout.diskSize needs rollout.automatic=true" }}
 {{- end }}
+{{- $logins := .Values.logins | default dict }}
+{{- $oidc := $logins.oidc | default dict }}
+{{- if and (or $logins.access $logins.audience $oidc.issuer) (not $logins.enabled) }}
+{{- fail "logins.access, logins.audience and logins.oidc need logins.enabled=true" }}
+{{- end }}
+{{- if and $logins.enabled (not .Values.auth) }}
+{{- fail "logins.enabled needs auth=true" }}
+{{- end }}
+{{- if and (compact (values $oidc)) (not (and $oidc.issuer $oidc.audience)) }}
+{{- fail "logins.oidc needs both issuer and audience" }}
+{{- end }}
+{{- if and $oidc.ca (or (not (contains "BEGIN CERTIFICATE" $oidc.ca)) (contains "PRIVATE KEY" $oidc.ca)) }}
+{{- fail "logins.oidc.ca takes the text of PEM certificates, without a key: use --set-file logins.oidc.ca=FILE" }}
+{{- end }}

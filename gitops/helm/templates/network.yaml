@@ -67,7 +67,7 @@ spec:
         - podSelector:
             matchLabels: {app.kubernetes.io/part-of: ashlar}
       ports: [{port: 8080, protocol: TCP}, {port: 8090, protocol: TCP}]
-    {{- if eq $name "store" }}
+    {{- if or (eq $name "store") ($.Values.logins).enabled }}
     # the API server
     - ports:
         {{- range list 443 ($.Values.apiServerPort | default 6443) 8443 16443 }}

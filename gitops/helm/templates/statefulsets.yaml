@@ -10,6 +10,7 @@
 {{- $store := eq $name "store" }}
 {{- $etcd := and $store ($.Values.etcd).enabled }}
 {{- $automatic := ($.Values.rollout).automatic | default false }}
+{{- $logins := $.Values.logins | default dict }}
 {{- $labels := dict "app.kubernetes.io/managed-by" "quarkus" "app.kubernetes.io/name" $name "app.kubernetes.io/part-of" "ashlar" }}
 {{- $domain := printf "$(ASHLAR_NAMESPACE).svc.%s" ($.Values.clusterDomain | default "cluster.local") }}
 
@@ -37,6 +38,21 @@
 {{- if ($.Values.tls).enabled }}
 {{- $_ := set $env "ASHLAR_TLS_DIR" "/etc/ashlar/tls" }}
 {{- $_ := set $files "tls" "secret: {secretName: ashlar-tls, defaultMode: 0440}" }}
+{{- end }}
+{{- if $logins.enabled }}
+{{- $oidc := $logins.oidc | default dict }}
+{{- $_ := set $files "logins" "configMap: {name: access, optional: true}" }}
+{{- range $variable, $value := dict
+  "ASHLAR_AUTH_ACCESS_FILE" "/etc/ashlar/logins/access"
+  "ASHLAR_AUTH_CACHE_DIR" "/tmp/logins"
+  "ASHLAR_AUTH_AUDIENCE" $logins.audience
+  "ASHLAR_OIDC_ISSUER" $oidc.issuer
+  "ASHLAR_OIDC_AUDIENCE" $oidc.audience
+  "ASHLAR_OIDC_CA_FILE" (and $oidc.ca "/etc/ashlar/logins/oidc-ca.crt")
+  "ASHLAR_OIDC_USER_CLAIM" $oidc.userClaim
+  "ASHLAR_OIDC_GROUPS_CLAIM" $oidc.groupsClaim }}
+{{- if $value }}{{ $_ := set $env $variable $value }}{{ end }}
+{{- end }}
 {{- end }}
 {{- if and (eq $name "store") (($.Values.backup).continuous).enabled }}
 {{- $_ := set $env "ASHLAR_LOG_RESERVE" "true" }}
@@ -100,7 +116,7 @@ spec:
       {{- include "ashlar.podMetadata" (list $ $values $labels) | nindent 6 }}
     spec:
       serviceAccountName: {{ $name }}
-      automountServiceAccountToken: {{ or $store $automatic }}
+      automountServiceAccountToken: {{ or $store $automatic $logins.enabled | default false }}
       {{- if and $store $automatic $.Values.stopped }}
       schedulingGates: [{name: ashlar.dev/stopped}]
       {{- end }}

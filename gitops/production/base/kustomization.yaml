@@ -10,6 +10,7 @@ configMapGenerator:
   - name: parameters
     literals:
       - clusterDomain=cluster.local
+      - oidcPort=443
       - partition=0
       - prometheusNamespace=monitoring
       - prometheusRelease=kube-prometheus-stack

@@ -110,6 +110,53 @@ class ChartTest {
     }
 
     @Test
+    void loginsReachBothServicesAndTheirLinesChangeNoPod() throws Exception {
+        String values = "{logins: {enabled: true, access: \"LINES\"}}";
+
+        Rendering first = helm(values.replace("LINES", ""));
+        Rendering second = helm(values.replace("LINES", "group:\\\"A {{ b }}\\\" read\\n# c\\n"));
+
+        assertThat(second.only("ConfigMap/access").at("/data/access").asText())
+                .isEqualTo("group:\"A {{ b }}\" read\n# c\n");
+        for (String service : List.of("store", "coordinator")) {
+            JsonNode set = first.only("StatefulSet/" + service);
+            assertThat((Object) second.only("StatefulSet/" + service)).isEqualTo(set);
+            assertThat(variables(set))
+                    .containsEntry("ASHLAR_AUTH_ACCESS_FILE", "/etc/ashlar/logins/access")
+                    .doesNotContainKeys("ASHLAR_AUTH_AUDIENCE", "ASHLAR_OIDC_ISSUER", "ASHLAR_OIDC_CA_FILE");
+            assertThat(set.findValuesAsText("mountPath")).contains("/etc/ashlar/logins");
+            assertThat(set.findValuesAsText("automountServiceAccountToken")).containsExactly("true");
+            assertThat(first.only("NetworkPolicy/" + service).findValuesAsText("port"))
+                    .contains("6443");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"https://sso.example,null,443", "https://sso.example:5556/dex,null,5556", "https://dex.dex,5554,5554"})
+    void theProviderGetsItsSettingsAndItsPort(String issuer, String port, String opened) throws Exception {
+        Rendering rendered = helm("""
+                logins:
+                  enabled: true
+                  audience: kv
+                  oidc: {issuer: '%s', port: %s, audience: 'a,b', userClaim: sub, groupsClaim: roles, ca: BEGIN CERTIFICATE}
+                """.formatted(issuer, port));
+
+        assertThat(rendered.only("NetworkPolicy/logins").findValue("port")).hasToString(opened);
+        assertThat(rendered.only("ConfigMap/access").at("/data/oidc-ca.crt").asText())
+                .isEqualTo("BEGIN CERTIFICATE");
+        for (String id : List.of("StatefulSet/store", "StatefulSet/coordinator")) {
+            assertThat(variables(rendered.only(id)))
+                    .containsAllEntriesOf(Map.of(
+                            "ASHLAR_AUTH_AUDIENCE", "kv",
+                            "ASHLAR_OIDC_ISSUER", issuer,
+                            "ASHLAR_OIDC_AUDIENCE", "a,b",
+                            "ASHLAR_OIDC_USER_CLAIM", "sub",
+                            "ASHLAR_OIDC_GROUPS_CLAIM", "roles",
+                            "ASHLAR_OIDC_CA_FILE", "/etc/ashlar/logins/oidc-ca.crt"));
+        }
+    }
+
+    @Test
     void jobsCanHaveAnIdentityThatTheStoresDoNotShare() throws Exception {
         String values = "{zoneSpread: true, image: {pullSecret: ashlar-pull}, restore: {enabled: true},"
                 + " backup: {enabled: true, serviceAccount: {ACCOUNT}}}";
@@ -372,6 +419,11 @@ class ChartTest {
             {etcd: {enabled: true, retention: 5}}                    | retention
             {rollout: {diskSize: 2Gi}}                               | rollout.automatic=true
             {restore: {enabled: true}}                               | backup.enabled=true
+            {logins: {access: 'user:a admin'}}                       | logins.enabled=true
+            {logins: {enabled: true}, auth: false}                   | auth=true
+            {logins: {enabled: true, oidc: {issuer: 'https://a'}}}   | both issuer and audience
+            {logins: {enabled: true, oidc: {issuer: 'http://a', audience: b}}}               | issuer
+            {logins: {enabled: true, oidc: {issuer: 'https://a', audience: b, ca: ca.crt}}}  | --set-file
             """)
     void mistakesAreRefused(String values, String reason) throws Exception {
         Ended ended = Programs.run(directory, Map.of(), template(values).toArray(String[]::new));
