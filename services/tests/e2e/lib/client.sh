@@ -2,10 +2,10 @@
 
 client_namespace=ashlar-client
 # Runs a command in the client pod. What the API server itself could not do is tried again.
-in_client() {
+in_client() { # COMMAND [NAMESPACE POD]
   local try
   for try in 1 2 3 4 5; do
-    if kubectl -n $client_namespace exec client -- sh -c "$1" 2> "$work/exec" < /dev/null; then return 0; fi
+    if kubectl -n "${2:-$client_namespace}" exec "${3:-client}" -- sh -c "$1" 2> "$work/exec" < /dev/null; then return 0; fi
     grep -qiE 'error dialing|unable to upgrade|internal error|connection refused|i/o timeout|TLS handshake|: EOF' "$work/exec" || break
     sleep 1
   done

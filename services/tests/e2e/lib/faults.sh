@@ -1,5 +1,6 @@
 # Faults of nodes. The test cluster does them itself; on your own cluster NODE_FAULT names a program that is called as
 # `NODE_FAULT cut NODE`, `NODE_FAULT kill NODE`, `NODE_FAULT heal NODE`, and `NODE_FAULT exec NODE COMMAND...` for a command on a node.
+# Likewise API_SERVER_FAULT is called as `API_SERVER_FAULT stop` and `API_SERVER_FAULT start`.
 
 faulty_node='' cordoned='' argocd_away=''
 
@@ -67,3 +68,53 @@ argocd_on() {
   if [ -n "$own_argocd" ]; then "$TEST_TOOLS/argocd/argocd" up --kubeconfig "$KUBECONFIG"; else ka scale statefulset argocd-application-controller --replicas=1; fi > /dev/null
   argocd_away=''
 }
+
+can_stop_api_server() { [ -n "${API_SERVER_FAULT:-}$own_cluster" ] || { not_run "set API_SERVER_FAULT (services/tests/e2e/lib/faults.sh)"; return 1; }; }
+api_server_responds() { k get --raw /readyz --request-timeout=5s > /dev/null 2>&1; }
+
+# A file records the outage, so that it also ends after a subshell has failed.
+api_server_off() {
+  touch "$work/api-server-off"
+  if [ -n "${API_SERVER_FAULT:-}" ]; then
+    "$API_SERVER_FAULT" stop
+  else
+    # A controller manager with leader election exits during the outage. This one would take all nodes for lost.
+    stop_control_program kube-controller-manager
+    stop_control_program kube-apiserver
+  fi
+  ! api_server_responds || die "the API server still responds"
+}
+api_server_on() {
+  [ -e "$work/api-server-off" ] || return 0
+  if [ -n "${API_SERVER_FAULT:-}" ]; then "$API_SERVER_FAULT" start; else start_control_program kube-apiserver; fi
+  rm "$work/api-server-off"
+  eventually 180 "the API server is back" api_server_responds
+  start_control_program kube-controller-manager
+}
+
+# The test cluster has a shell loop for each program of its control plane, which restarts it unless the loop is paused.
+stop_control_program() { # NAME
+  local control loop program
+  read -r control _ < "${KUBECONFIG%/*}/run/control.pid"
+  for loop in $(pgrep -P "$control"); do
+    program=$(pgrep -P "$loop" -f "^[^ ]*/$1 ") || continue
+    echo "$loop" > "$work/paused.$1"
+    kill -STOP "$loop"
+    kill -KILL "$program"
+    return
+  done
+  die "the test cluster runs no $1"
+}
+start_control_program() { # NAME
+  [ -e "$work/paused.$1" ] || return 0
+  kill -CONT "$(cat "$work/paused.$1")"
+  rm "$work/paused.$1"
+}
+
+# Without the API server, only its node reaches a container. CONTAINER is `NODE ID`, as container_of prints it.
+container_of() { # NAMESPACE POD
+  k -n "$1" get pod "$2" -o 'jsonpath={.spec.nodeName} {.status.containerStatuses[0].containerID}' |
+    sed -n 's|containerd://||p' | not_empty "container of containerd in $2"
+}
+in_container() { node_exec "${1% *}" ctr -n k8s.io tasks exec --exec-id "drill-$(now_ms)" "${1#* }" sh -c "$2" < /dev/null; } # CONTAINER COMMAND
+kill_container() { node_exec "${1% *}" ctr -n k8s.io tasks kill --signal KILL "${1#* }"; } # CONTAINER

@@ -41,6 +41,19 @@ run_drill() { # NAME
   [[ "$drills_not_run " == *" $drill "* ]] || drills_passed+=" $drill"
 }
 
+# check COMMAND...: a step whose failure does not end the drill before checks_have_passed. It runs in a subshell.
+failed_checks=''
+check() {
+  local code
+  say "check  $*"
+  set +e # in a condition, the subshell would ignore its own `set -e`
+  (set -e; "$@")
+  code=$?
+  set -e
+  [ $code = 0 ] || { seen "**failed**: $*"; failed_checks+=", $*"; }
+}
+checks_have_passed() { [ -z "$failed_checks" ] || die "these checks have failed: ${failed_checks#, }"; }
+
 # not_run REASON: the drill lacks something that it needs. Under CI that is a failure.
 not_run() {
   [ "${CI:-false}" = false ] || die "the drill $drill cannot run: $*"

@@ -6,6 +6,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.acceptance.commits.Programs;
@@ -18,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class DrillChecksTest {
     private static final String LIBRARY = """
             set -euo pipefail
-            for part in report environment gitops wait client picture automatic life overlay; do
+            for part in report environment gitops wait client picture automatic life overlay team; do
               . services/tests/e2e/lib/$part.sh
             done
             drill=test
@@ -101,6 +102,32 @@ class DrillChecksTest {
             })
     void aLoadWithoutALogOrAnAcknowledgedWriteProvesNothing(String check) throws Exception {
         assertThat(run(CLIENT + check).code()).isEqualTo(1);
+    }
+
+    @Test
+    void aFailedCheckEndsAtItsFirstErrorAndFailsTheDrillAfterTheOthers() throws Exception {
+        Ended ended = run("bad() { false; echo unreached; }; check bad; check echo later; checks_have_passed");
+
+        assertThat(ended.code()).isEqualTo(1);
+        assertThat(ended.text())
+                .contains("\nlater")
+                .endsWith("have failed: bad")
+                .doesNotContain("unreached");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "100,110,104 105 failed connection refused,true",
+        "100,110,104 105 failed authentication failed,false",
+        "100,110,90 91 failed connection refused,false",
+        "100,110,120 121 failed connection refused,false",
+        "'','',104 105 failed connection refused,false"
+    })
+    void onlyTheCrashExcusesAFailedRequestOfATeam(String from, String to, String line, boolean excused)
+            throws Exception {
+        Ended ended = run("prints_nothing unexcused_tries '%s' '%s' <(echo %s)".formatted(from, to, line));
+
+        assertThat(ended.code()).as(ended.text()).isEqualTo(excused ? 0 : 1);
     }
 
     private Ended run(String script) throws Exception {
