@@ -63,7 +63,7 @@ paths:
         '414': {description: 'The key is too long: key_too_long'}
         '429': {description: 'Temporarily refused; nothing was changed. Retry after Retry-After: too_many_requests'}
         '500': {description: 'A server error; its log has the cause: internal'}
-        '503': {description: 'Temporarily refused; nothing was changed. Retry after Retry-After: no_leader, draining, disk_full, stale, restoring'}
+        '503': {description: 'Temporarily refused; nothing was changed. Retry after Retry-After: no_leader, draining, disk_full, stale, restoring, login_unavailable'}
     put:
       operationId: put
       summary: Write a key
@@ -922,7 +922,7 @@ components:
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     unavailable:
-      description: 'Temporarily refused; nothing was changed. Retry after Retry-After: no_leader, draining, disk_full, stale, restoring'
+      description: 'Temporarily refused; nothing was changed. Retry after Retry-After: no_leader, draining, disk_full, stale, restoring, login_unavailable'
       headers: {Retry-After: {$ref: '#/components/headers/retryAfter'}}
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
@@ -987,7 +987,7 @@ components:
         detail: {type: string}
         code:
           type: string
-          enum: [invalid_argument, unauthenticated, forbidden, not_found, method_not_allowed, cross_shard, locked, conflict, compacted, revision_mismatch, exists, fenced, key_too_long, value_too_large, unsupported_media_type, too_many_requests, internal, no_leader, draining, disk_full, stale, restoring, timeout, keyspace_full, lease_not_found]
+          enum: [invalid_argument, unauthenticated, forbidden, not_found, method_not_allowed, cross_shard, locked, conflict, compacted, revision_mismatch, exists, fenced, key_too_long, value_too_large, unsupported_media_type, too_many_requests, internal, no_leader, draining, disk_full, stale, restoring, timeout, keyspace_full, lease_not_found, login_unavailable]
         owner: {type: string, description: Who holds the lock; with locked}
         fencing_token: {type: integer, format: int64, description: Of the holder; with locked}
         expires_in_ms: {type: integer, format: int64, description: When it becomes free at the latest; with locked}

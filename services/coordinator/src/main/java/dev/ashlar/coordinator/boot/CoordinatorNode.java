@@ -270,7 +270,7 @@ public class CoordinatorNode {
                 stop == null ? "" : String.join("; ", stop.reasons()),
                 marker.crash(),
                 runs == null ? List.of() : runs.group().alarms(),
-                access.peers().senders().warnings(),
+                access.warnings(),
                 config.node().orElse(""),
                 config.zone().orElse(""));
     }

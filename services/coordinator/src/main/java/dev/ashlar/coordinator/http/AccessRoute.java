@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.http;
 
+import java.util.concurrent.atomic.LongAdder;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Produces;
@@ -7,7 +8,10 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
@@ -16,7 +20,10 @@ import dev.ashlar.access.answer.UnroutedRequests;
 import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.access.filter.Origins;
 import dev.ashlar.access.filter.RuleTable;
+import dev.ashlar.access.login.Logins;
 import dev.ashlar.coordinator.boot.CoordinatorConfig;
+import dev.ashlar.node.login.LoginSettings;
+import dev.ashlar.node.login.LoginSetup;
 
 /** Puts the access filter in front of all routes of the coordinator, and says what they need. */
 @Singleton
@@ -50,24 +57,40 @@ public class AccessRoute {
 
     private final Access access;
     private final MeterRegistry metrics;
-    private final CoordinatorConfig config;
+    private final Origins origins;
+    private final AccessFilter filter;
 
     @Inject
     AccessRoute(Access access, MeterRegistry metrics, CoordinatorConfig config) {
         this.access = access;
         this.metrics = metrics;
-        this.config = config;
+        this.origins = Origins.of(config.corsOrigins());
+        this.filter = access.filter(RULES, origins);
     }
 
     void register(@Observes Router router) {
-        Origins origins = Origins.of(config.corsOrigins());
-        AccessFilter filter = access.filter(RULES, origins);
         origins.register(router);
         router.route().order(AccessFilter.ORDER).handler(filter::handle);
         UnroutedRequests.register(router);
         count("unauthenticated", filter, AccessFilter::unauthenticated);
         count("forbidden", filter, AccessFilter::forbidden);
         count("slowed", filter, AccessFilter::slowed);
+        access.logins().ifPresent(this::measure);
+    }
+
+    /** Whether the token of a long-running request still authorizes it. See {@link AccessFilter#refusalNow}. */
+    boolean stillPermits(HttpServerRequest request, String path) {
+        return filter.refusalNow(request, path).isEmpty();
+    }
+
+    private void measure(Logins logins) {
+        logins.counters((result, count) -> FunctionCounter.builder("ashlar_logins", count, LongAdder::sum)
+                .description("Requests whose token had to be verified, by result")
+                .tag("result", result)
+                .register(metrics));
+        Gauge.builder("ashlar_access_problems", () -> logins.warnings().size())
+                .description("Warnings about invalid lines of the file access and unreachable issuers")
+                .register(metrics);
     }
 
     private void count(String reason, AccessFilter filter, java.util.function.ToDoubleFunction<AccessFilter> count) {
@@ -82,9 +105,14 @@ public class AccessRoute {
     static class Setting {
         @Produces
         @Singleton
-        Access access(CoordinatorConfig config, @ConfigProperty(name = "quarkus.http.host") String httpHost) {
-            return Access.of(config.auth(), config.authTokensFile(), config.authPeerTokenFile(), httpHost)
+        Access access(
+                CoordinatorConfig config,
+                LoginSettings logins,
+                Vertx vertx,
+                @ConfigProperty(name = "quarkus.http.host") String httpHost) {
+            Access access = Access.of(config.auth(), config.authTokensFile(), config.authPeerTokenFile(), httpHost)
                     .withCertificates(config.tlsDir());
+            return LoginSetup.addTo(access, logins, vertx);
         }
 
         void close(@Disposes Access access) {

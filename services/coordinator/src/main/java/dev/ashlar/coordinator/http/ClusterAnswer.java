@@ -72,7 +72,7 @@ public class ClusterAnswer {
         List<String> warnings = new ArrayList<>();
         node.conditions().map(ConditionLoop::warnings).ifPresent(warnings::addAll);
         node.quorumRisks().stream().map(QuorumRisk::warning).forEach(warnings::add);
-        warnings.addAll(refusedPeers(phases));
+        warnings.addAll(ofProcesses(phases));
         return new ClusterView(
                 state.meta().clusterId(),
                 node.name(),
@@ -93,8 +93,8 @@ public class ClusterAnswer {
                 node.conditions().map(ConditionLoop::backup).orElse(BackupStatus.NONE));
     }
 
-    /** The peers that running stores and coordinators refuse. Several of them report the same line. */
-    private List<String> refusedPeers(StorePhases phases) {
+    /** The warnings of running stores and coordinators, about logins and refused peers. Several report the same line. */
+    private List<String> ofProcesses(StorePhases phases) {
         Stream<List<String>> ofStores = phases.observed().stores().values().stream()
                 .filter(store -> store.freshAt(phases.nowMs()))
                 .map(StoreSeen::warnings);

@@ -3,6 +3,7 @@ package dev.ashlar.coordinator.http;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
@@ -34,10 +35,12 @@ import dev.ashlar.coordinator.journal.Journal;
  *   <li>A comment every ten seconds keeps the connection open.
  *   <li>A client that does not read gets nothing more until it does: what waits for it stays in the journal, which is
  *       bounded.
+ *   <li>The stream ends when its token expires or is revoked.
  * </ol>
  */
 @ApplicationScoped
 public class EventStreamRoute {
+    private static final String PATH = "/v1/events/stream";
     private static final long LOOK_EVERY_MS = 250;
     private static final int COMMENT_EVERY_LOOKS = 40;
     private static final int EVENTS_AT_ONCE_MAX = 200;
@@ -46,24 +49,34 @@ public class EventStreamRoute {
     private static final String RECONNECT = "retry: 1000\n\n";
 
     private final Supplier<Optional<Journal>> journal;
+    private final Predicate<HttpServerRequest> isPermitted;
     private final Vertx vertx;
     private final ObjectMapper json;
     private final AtomicInteger open = new AtomicInteger();
 
     @Inject
-    EventStreamRoute(CoordinatorNode node, Vertx vertx, ObjectMapper json) {
-        this(() -> node.running().map(running -> running.group().journal()), vertx, json);
+    EventStreamRoute(CoordinatorNode node, AccessRoute access, Vertx vertx, ObjectMapper json) {
+        this(
+                () -> node.running().map(running -> running.group().journal()),
+                request -> access.stillPermits(request, PATH),
+                vertx,
+                json);
     }
 
     /** @param journal empty until the group of the coordinators is formed */
-    EventStreamRoute(Supplier<Optional<Journal>> journal, Vertx vertx, ObjectMapper json) {
+    EventStreamRoute(
+            Supplier<Optional<Journal>> journal,
+            Predicate<HttpServerRequest> isPermitted,
+            Vertx vertx,
+            ObjectMapper json) {
         this.journal = journal;
+        this.isPermitted = isPermitted;
         this.vertx = vertx;
         this.json = json;
     }
 
     void register(@Observes Router router) {
-        router.get("/v1/events/stream").handler(this::stream);
+        router.get(PATH).handler(this::stream);
     }
 
     private void stream(RoutingContext routing) {
@@ -89,7 +102,14 @@ public class EventStreamRoute {
         response.putHeader(HttpHeaders.CONTENT_TYPE, "text/event-stream").putHeader("X-Accel-Buffering", "no");
         Reader reader = new Reader(response, after);
         reader.send(RECONNECT);
-        long timer = vertx.setPeriodic(1, LOOK_EVERY_MS, tick -> reader.look());
+        long timer = vertx.setPeriodic(1, LOOK_EVERY_MS, tick -> {
+            if (isPermitted.test(request)) {
+                reader.look();
+            } else {
+                // Closing the connection runs the handler below, which ending the response would not.
+                request.connection().close();
+            }
+        });
         response.exceptionHandler(gone -> response.close());
         response.closeHandler(gone -> {
             vertx.cancelTimer(timer);

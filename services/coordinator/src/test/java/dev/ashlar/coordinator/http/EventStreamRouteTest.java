@@ -45,7 +45,7 @@ class EventStreamRouteTest {
             journal.append(List.of(new Event(id, id, "note", "store-" + id, "")));
         }
         Router router = Router.router(vertx);
-        new EventStreamRoute(() -> Optional.of(journal), vertx, new ObjectMapper()).register(router);
+        new EventStreamRoute(() -> Optional.of(journal), _ -> true, vertx, new ObjectMapper()).register(router);
         server = join(vertx.createHttpServer().requestHandler(router).listen(0, "127.0.0.1"));
     }
 

@@ -266,6 +266,27 @@ public final class Limits {
     /** Grants of one token. A token file with more is rejected. */
     public static final int GRANTS_PER_TOKEN_MAX = 100;
 
+    /** A token from Kubernetes or an OIDC provider, in characters. Beyond it: {@code unauthenticated}. */
+    public static final int TOKEN_CHARS_MAX = 8_192;
+
+    /**
+     * Tokens that a process is verifying, or has refused in the last two seconds. Beyond it:
+     * {@code too_many_requests} for further new tokens.
+     */
+    public static final int VERIFICATIONS_MAX = 1_024;
+
+    /** The share of {@link #VERIFICATIONS_MAX} for one client address. */
+    public static final int VERIFICATIONS_PER_ADDRESS_MAX = 32;
+
+    /** Requests that wait for the verification of their token. Beyond it: {@code too_many_requests}. */
+    public static final int WAITING_LOGINS_MAX = 4_096;
+
+    /**
+     * Memory for verified tokens, in bytes, and at most 1/32 of the heap. Beyond it, the least recently used tokens must
+     * be verified again.
+     */
+    public static final int LOGIN_CACHE_BYTES_MAX = 16 << 20;
+
     /** Peer tokens that are valid at once. A file with more is rejected. */
     public static final int PEER_TOKENS_MAX = 4;
 

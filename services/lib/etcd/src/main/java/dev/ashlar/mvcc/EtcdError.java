@@ -76,7 +76,7 @@ public enum EtcdError {
     UNKNOWN_SERVICE(Code.NOT_FOUND, "unknown service"),
     FOREIGN_PAGE(
             Code.PERMISSION_DENIED,
-            "ashlar: a web page of another origin may not use this cluster, which has no authentication; nothing was changed."
+            "ashlar: a web page of another origin may not use this cluster; nothing was changed."
                     + " Name the origin in ASHLAR_CORS_ORIGINS to permit it"),
     WATCH_INTERRUPTED(
             Code.UNAVAILABLE,
@@ -155,6 +155,9 @@ public enum EtcdError {
     TOO_MANY_KEYSPACES(
             Code.RESOURCE_EXHAUSTED,
             "ashlar: there are 5000 keyspaces already, which is the limit. Nothing was changed"),
+    LOGIN_UNAVAILABLE(
+            Code.UNAVAILABLE,
+            "ashlar: this store cannot reach the issuer of the token; nothing was changed. Try again, or ask another store"),
     UNREADABLE(Code.INTERNAL, "ashlar: the store cannot read its data; see its log");
 
     /** Codes of gRPC. */

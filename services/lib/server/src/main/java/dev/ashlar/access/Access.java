@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -23,12 +25,14 @@ import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.access.filter.Authenticator;
 import dev.ashlar.access.filter.Origins;
 import dev.ashlar.access.filter.Rules;
+import dev.ashlar.access.login.Logins;
 import dev.ashlar.access.peer.PeerRules;
 import dev.ashlar.access.tls.Certificates;
 import dev.ashlar.access.token.BadTokenFileException;
 import dev.ashlar.access.token.Token;
 import dev.ashlar.access.token.TokenFiles;
 import dev.ashlar.access.token.TokenTable;
+import dev.ashlar.common.Limits;
 import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.common.dns.Names;
 
@@ -55,11 +59,22 @@ public final class Access implements AutoCloseable {
     private final boolean on;
     private final Optional<TokenFiles> files;
     private final Optional<Certificates> certificates;
+    private final Optional<Logins> logins;
     private final String problem;
     private final PeerRules peers = new PeerRules(Names.ofProcess());
     private final Authenticator authenticator = new Authenticator();
 
     private Access(boolean on, Optional<TokenFiles> files, Optional<Certificates> certificates, String problem) {
+        this(on, files, certificates, Optional.empty(), problem);
+    }
+
+    private Access(
+            boolean on,
+            Optional<TokenFiles> files,
+            Optional<Certificates> certificates,
+            Optional<Logins> logins,
+            String problem) {
+        this.logins = logins;
         this.on = on;
         this.files = files;
         this.certificates = certificates;
@@ -80,6 +95,22 @@ public final class Access implements AutoCloseable {
             return new Access(on, files, Optional.of(Certificates.open(Path.of(tlsDir.get()))), "");
         } catch (StartRefusedException unusable) {
             return new Access(true, files, Optional.empty(), String.valueOf(unusable.getMessage()));
+        }
+    }
+
+    /**
+     * Returns these access settings with logins. Call it after {@link #withCertificates}.
+     *
+     * @param opener may throw {@link StartRefusedException}, which {@link #check} then reports
+     */
+    public Access withLogins(Supplier<Logins> opener) {
+        if (!problem.isEmpty()) {
+            return this;
+        }
+        try {
+            return new Access(on, files, certificates, Optional.of(opener.get()), "");
+        } catch (StartRefusedException unusable) {
+            return new Access(true, files, certificates, String.valueOf(unusable.getMessage()));
         }
     }
 
@@ -156,9 +187,35 @@ public final class Access implements AutoCloseable {
         return on;
     }
 
-    /** Looks up a bearer token, bypassing the rate limit on failed logins. Returns empty if the token is invalid. */
+    /**
+     * Looks up a bearer token, bypassing the rate limit on failed logins. Returns empty if the token is invalid, or is a
+     * login that has not been {@linkplain Logins#verify verified} yet.
+     */
     public Optional<Token> tokenOf(String text) {
-        return on ? tokens().find(text) : Optional.of(Token.ANYONE);
+        if (!on) {
+            return Optional.of(Token.ANYONE);
+        }
+        Optional<Token> login = loginOf(text);
+        return login.isPresent() ? login : tokens().find(text);
+    }
+
+    /** Looks up a token only among the verified logins. */
+    public Optional<Token> loginOf(String text) {
+        return logins.isPresent() ? logins.get().find(text) : Optional.empty();
+    }
+
+    /** The logins by Kubernetes, an OIDC provider or certificates; empty unless they are configured. */
+    public Optional<Logins> logins() {
+        return logins;
+    }
+
+    /** Problems of this process with its logins and its peers, for the warnings in the cluster's status. */
+    public List<String> warnings() {
+        return Stream.concat(
+                        logins.stream().flatMap(known -> known.warnings().stream()),
+                        peers.senders().warnings().stream())
+                .limit(Limits.WARNINGS_MAX)
+                .toList();
     }
 
     /** Returns the rate limiter for failed logins, for ports whose requests bypass the HTTP {@link #filter}. */
@@ -167,22 +224,25 @@ public final class Access implements AutoCloseable {
     }
 
     /**
-     * Returns the token that the tokens file lists under the common name (CN) of a client certificate, or
-     * {@link Token#NOBODY} if there is none; see {@link TokenTable#named}.
+     * Returns the permissions of a client certificate with this common name (CN): those of the {@linkplain
+     * TokenTable#named token with that name}, or else those of its line in the file {@code access}. They may be none.
      */
     public Token tokenNamed(String name) {
-        return tokens().named(name);
+        Token token = tokens().named(name);
+        return token.hasGrants() || logins.isEmpty() ? token : logins.get().ofCertificate(name);
     }
 
-    /** The tokens that clients can present; empty if authentication is off. */
+    /** The tokens that clients can present, and the names that can log in; empty if authentication is off. */
     public List<Token> clientTokens() {
-        return on ? tokens().ofClients() : List.of();
+        Stream<Token> ofLogins = logins.stream().flatMap(known -> known.tokens().stream());
+        return on ? Stream.concat(tokens().ofClients().stream(), ofLogins).toList() : List.of();
     }
 
     /** Creates the access filter of this process. The caller must register it as the first route. */
     public AccessFilter filter(Rules rules, Origins origins) {
         return new AccessFilter(
                 on ? Optional.of(this::tokens) : Optional.empty(),
+                logins,
                 certificates.isPresent(),
                 rules,
                 authenticator,
@@ -276,6 +336,7 @@ public final class Access implements AutoCloseable {
     @Override
     public void close() {
         files.ifPresent(TokenFiles::close);
+        logins.ifPresent(Logins::close);
         certificates.ifPresent(Certificates::close);
     }
 

@@ -1,6 +1,7 @@
 package dev.ashlar.store.api;
 
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Produces;
@@ -8,8 +9,10 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.Channel;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
@@ -21,11 +24,14 @@ import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.access.filter.Origins;
 import dev.ashlar.access.filter.Permission;
 import dev.ashlar.access.filter.RuleTable;
+import dev.ashlar.access.login.Logins;
 import dev.ashlar.common.admission.ConcurrencyLimit;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.query.PercentDecoder;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.node.login.LoginSettings;
+import dev.ashlar.node.login.LoginSetup;
 import dev.ashlar.store.config.StoreConfig;
 
 /**
@@ -34,6 +40,7 @@ import dev.ashlar.store.config.StoreConfig;
  */
 @Singleton
 public class AccessRoute {
+    private final Access access;
     private final AccessFilter filter;
     private final Origins origins;
     private final StoreAdmission admission;
@@ -41,6 +48,7 @@ public class AccessRoute {
 
     @Inject
     AccessRoute(Access access, StoreConfig config, StoreAdmission admission, MeterRegistry metrics) {
+        this.access = access;
         this.admission = admission;
         this.origins = Origins.of(config.corsOrigins());
         this.filter = access.filter(rules(), origins);
@@ -59,6 +67,17 @@ public class AccessRoute {
         count("unauthenticated", filter, AccessFilter::unauthenticated);
         count("forbidden", filter, AccessFilter::forbidden);
         count("slowed", filter, AccessFilter::slowed);
+        access.logins().ifPresent(this::measure);
+    }
+
+    private void measure(Logins logins) {
+        logins.counters((result, count) -> FunctionCounter.builder("ashlar_logins", count, LongAdder::sum)
+                .description("Requests whose token had to be verified, by result")
+                .tag("result", result)
+                .register(metrics));
+        Gauge.builder("ashlar_access_problems", () -> logins.warnings().size())
+                .description("Warnings about invalid lines of the file access and unreachable issuers")
+                .register(metrics);
     }
 
     /**
@@ -139,9 +158,14 @@ public class AccessRoute {
     static class Setting {
         @Produces
         @Singleton
-        Access access(StoreConfig config, @ConfigProperty(name = "quarkus.http.host") String httpHost) {
-            return Access.of(config.auth(), config.authTokensFile(), config.authPeerTokenFile(), httpHost)
+        Access access(
+                StoreConfig config,
+                LoginSettings logins,
+                Vertx vertx,
+                @ConfigProperty(name = "quarkus.http.host") String httpHost) {
+            Access access = Access.of(config.auth(), config.authTokensFile(), config.authPeerTokenFile(), httpHost)
                     .withCertificates(config.tlsDir());
+            return LoginSetup.addTo(access, logins, vertx);
         }
 
         void close(@Disposes Access access) {

@@ -1,6 +1,7 @@
 package dev.ashlar.store.api;
 
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import jakarta.inject.Inject;
@@ -98,7 +99,9 @@ class RequestRecorder {
      */
     private void log(RoutingContext routing, String path, long startNanos) {
         HttpServerRequest request = routing.request();
-        AccessLog.Request logged = new AccessLog.Request(
+        Actor atArrival = Actor.of(access, request);
+        // A login that is seen for the first time has no name until the access filter has verified it.
+        Supplier<AccessLog.Request> logged = () -> new AccessLog.Request(
                 "http",
                 request.method().name(),
                 path,
@@ -107,12 +110,12 @@ class RequestRecorder {
                         .filter(Keyspaces::isName)
                         .orElse(Keyspaces.DEFAULT_NAME),
                 prefix(request),
-                Actor.of(access, request),
+                atArrival.token().isEmpty() ? Actor.of(access, request) : atArrival,
                 name -> Objects.requireNonNullElse(request.getHeader(name), ""));
         ChannelFuture closed = ((ConnectionBase) request.connection()).channel().closeFuture();
         ChannelFutureListener canceled = gone -> {
             if (!isInternal(request, path)) {
-                accessLog.write(logged, "", Outcome.CANCELED.label(), System.nanoTime() - startNanos);
+                accessLog.write(logged.get(), "", Outcome.CANCELED.label(), System.nanoTime() - startNanos);
             }
         };
         closed.addListener(canceled);
@@ -121,7 +124,10 @@ class RequestRecorder {
             if (!closed.isDone() && !isInternal(request, path)) {
                 int status = request.response().getStatusCode();
                 accessLog.write(
-                        logged, Integer.toString(status), Outcome.of(status).label(), System.nanoTime() - startNanos);
+                        logged.get(),
+                        Integer.toString(status),
+                        Outcome.of(status).label(),
+                        System.nanoTime() - startNanos);
             }
         });
     }

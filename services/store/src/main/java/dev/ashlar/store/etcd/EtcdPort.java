@@ -16,7 +16,9 @@ import org.eclipse.microprofile.config.ConfigProvider;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.access.filter.Origins;
+import dev.ashlar.access.login.Logins;
 import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.etcd.http.Exchange;
@@ -119,11 +121,14 @@ public class EtcdPort {
         }
     }
 
-    /** The rule of the HTTP API for web pages. No page has a token, so a cluster with tokens needs none. */
+    /** The rule of the HTTP API for web pages. No page has a static token, but a proxy may add a person's login. */
     private Predicate<Exchange> origins() {
         Origins origins = Origins.of(config.corsOrigins());
         return request -> {
-            if (access.isOn()) {
+            String header = request.header("authorization");
+            boolean hasLogin = access.logins().isPresent()
+                    && (Logins.isJwt(header) || Logins.isJwt(AccessFilter.bearerToken(header)));
+            if (access.isOn() && !hasLogin) {
                 return true;
             }
             Origin origin = request.origin();

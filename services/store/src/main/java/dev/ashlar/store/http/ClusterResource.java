@@ -166,7 +166,7 @@ public class ClusterResource {
                 Timeline.NONE,
                 ClusterSummary.NONE,
                 ArchiveStatus.NONE,
-                map.warnings().filter(_ -> current).orElseGet(access.peers().senders()::warnings));
+                map.warnings().filter(_ -> current).orElseGet(access::warnings));
     }
 
     /**

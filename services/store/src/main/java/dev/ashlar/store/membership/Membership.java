@@ -92,6 +92,11 @@ public class Membership {
                 aloneAfterMs,
                 new MembershipAgent.Owner() {
                     @Override
+                    public List<String> warnings() {
+                        return access.warnings();
+                    }
+
+                    @Override
                     public void registered(RegisterResponse response) throws IOException {
                         onRegistered.registered(response);
                     }

@@ -81,6 +81,9 @@ final class MembershipAgent implements AutoCloseable {
         /** State of the store for the next heartbeat, besides its replicas. Must not touch the disk. */
         StoreStats stats();
 
+        /** Problems with logins and peers, for the next heartbeat. */
+        List<String> warnings();
+
         /**
          * Receives the data format at which the cluster is finalized; 0 when the coordinator does not report one. Runs on
          * another thread, and may block.
@@ -411,7 +414,7 @@ final class MembershipAgent implements AutoCloseable {
                 notices.firstNumber(),
                 stats.rollout().orElse(null),
                 stats.archive().orElse(null),
-                peers.senders().warnings(),
+                owner.warnings(),
                 stats.node(),
                 replicas.seedState().word());
         HeartbeatResponse response = coordinators.post(HEARTBEAT, request, HeartbeatResponse.class);

@@ -68,6 +68,7 @@ final class Advice {
             case TOO_MANY_REQUESTS -> "Send less at once, or try again in a moment.";
             case INTERNAL -> "The log of the store that responded has the cause.";
             case NO_LEADER, DRAINING -> "Nothing was written; `ashlar status` shows which stores are missing.";
+            case LOGIN_UNAVAILABLE -> "Try again later, or use a token of the Secret ashlar-auth.";
             case DISK_FULL -> "Reads still work; free space on the disks that `ashlar status` names.";
             case STALE -> "Allow more with --max-staleness, or read without --stale.";
             case INVALID_ARGUMENT,

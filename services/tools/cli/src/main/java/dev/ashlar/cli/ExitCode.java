@@ -33,7 +33,7 @@ public enum ExitCode {
     public static ExitCode of(ErrorCode code) {
         return switch (code) {
             case NOT_FOUND, LEASE_NOT_FOUND -> NO;
-            case NO_LEADER, DRAINING, TIMEOUT -> UNREACHABLE;
+            case NO_LEADER, DRAINING, TIMEOUT, LOGIN_UNAVAILABLE -> UNREACHABLE;
             case INVALID_ARGUMENT,
                     UNAUTHENTICATED,
                     FORBIDDEN,

@@ -29,6 +29,12 @@ public record ClusterView(
      */
     public static final String CANNOT_COMMIT = " cannot commit writes";
 
+    /**
+     * Beginning of the {@link #warnings} about logins that cannot work, such as an invalid line in the file
+     * {@code access}. They fail {@code ashlar status --check}.
+     */
+    public static final String LOGINS_BROKEN = "logins_broken: ";
+
     public ClusterView {
         timeline = timeline == null ? Timeline.NONE : timeline;
         summary = summary == null ? ClusterSummary.NONE : summary;

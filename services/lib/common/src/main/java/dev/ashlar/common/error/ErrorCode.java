@@ -28,7 +28,8 @@ public enum ErrorCode {
     RESTORING(503, "A backup is being restored"),
     TIMEOUT(504, "The outcome of the write is unknown"),
     KEYSPACE_FULL(507, "The keyspace has reached its quota"),
-    LEASE_NOT_FOUND(404, "There is no such lease");
+    LEASE_NOT_FOUND(404, "There is no such lease"),
+    LOGIN_UNAVAILABLE(503, "The token cannot be verified right now");
 
     private final int status;
     private final String title;

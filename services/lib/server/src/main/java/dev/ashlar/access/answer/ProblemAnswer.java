@@ -60,7 +60,7 @@ public final class ProblemAnswer {
     private static long retryAfterS(ApiException problem) {
         boolean always =
                 switch (problem.code()) {
-                    case NO_LEADER, DRAINING, DISK_FULL, STALE, RESTORING, TOO_MANY_REQUESTS -> true;
+                    case NO_LEADER, DRAINING, DISK_FULL, STALE, RESTORING, TOO_MANY_REQUESTS, LOGIN_UNAVAILABLE -> true;
                     default -> problem.retryAfterMs() >= 0;
                 };
         return always ? Math.max(1, (problem.retryAfterMs() + 999) / 1000) : -1;

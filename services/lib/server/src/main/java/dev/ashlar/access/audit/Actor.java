@@ -9,6 +9,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.access.token.Token;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -23,8 +24,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public record Actor(String token, String user, String address) {
     /** Header that identifies the original client of a request that a coordinator relays. Trusted only from a peer. */
     public static final String HEADER = "Ashlar-Actor";
-
-    private static final String SCHEME = "Bearer ";
 
     /** Identifies the sender of an HTTP request. Hashes the token, so avoid it on fast paths. */
     public static Actor of(Access access, HttpServerRequest request) {
@@ -43,8 +42,7 @@ public record Actor(String token, String user, String address) {
     /** Returns the bearer token of a request, or an empty string. */
     public static String bearerToken(HttpServerRequest request) {
         return Optional.ofNullable(request.getHeader(HttpHeaders.AUTHORIZATION))
-                .filter(value -> value.regionMatches(true, 0, SCHEME, 0, SCHEME.length()))
-                .map(value -> value.substring(SCHEME.length()).strip())
+                .map(AccessFilter::bearerToken)
                 .orElse("");
     }
 

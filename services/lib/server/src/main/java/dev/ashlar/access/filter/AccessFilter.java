@@ -14,6 +14,8 @@ import io.vertx.ext.web.RoutingContext;
 
 import dev.ashlar.access.answer.CacheHeaders;
 import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.access.login.Logins;
+import dev.ashlar.access.login.Verdict;
 import dev.ashlar.access.peer.PeerRules;
 import dev.ashlar.access.token.Token;
 import dev.ashlar.access.token.TokenTable;
@@ -28,12 +30,14 @@ import dev.ashlar.common.error.ErrorCode;
  *   <li>With authentication off, every request passes, except writes by web pages of other {@link Origins}. The process
  *       is then bound to a loopback address, or the operator has turned authentication off explicitly.
  *   <li>A request that needs no permission passes without a token.
+ *   <li>A JWT that is seen for the first time is {@linkplain Logins#verify verified} on another thread. Quarkus keeps
+ *       the request's body paused until a route reads it.
  *   <li>A missing or invalid token gets 401. After too many invalid tokens, the client's address gets 429.
  *   <li>A token that lacks the permission which the {@link Rules} require gets 403.
  *   <li>With mutual TLS between the processes, a peer must also have presented a certificate.
  * </ol>
  *
- * <p>Runs on event loops and never blocks. Token secrets are never logged; only {@link CachedCredential} retains them.
+ * <p>Runs on event loops and never blocks. Token secrets are never logged.
  */
 public final class AccessFilter {
     /** Route order that places the access filter before every other route. */
@@ -44,9 +48,10 @@ public final class AccessFilter {
     private static final Permission PEER = new Permission.Peer();
     private static final AttributeKey<CachedCredential> ACCEPTED = AttributeKey.valueOf("ashlar.accepted");
     private static final String SCHEME = "Bearer ";
-    private static final int TOKEN_CHARS_MAX = 512;
+    private static final int STATIC_TOKEN_CHARS_MAX = 512;
 
     private final Optional<Supplier<TokenTable>> tokens;
+    private final Optional<Logins> logins;
     private final boolean peersShowCertificates;
     private final Rules rules;
     private final Authenticator authenticator;
@@ -60,17 +65,18 @@ public final class AccessFilter {
      *
      * @param tokens supplies the valid tokens for each request; an empty {@code Optional} if authentication is off
      * @param peersShowCertificates whether a peer must present a certificate in its TLS handshake
-     * @param origins the web origins that may send writes while authentication is off. With it on, origins need no
-     *     check, since a foreign web page has no token
+     * @param origins the web origins that may send writes with a login, or while authentication is off
      */
     public AccessFilter(
             Optional<Supplier<TokenTable>> tokens,
+            Optional<Logins> logins,
             boolean peersShowCertificates,
             Rules rules,
             Authenticator authenticator,
             Origins origins,
             PeerRules peers) {
         this.tokens = tokens;
+        this.logins = logins;
         this.peersShowCertificates = peersShowCertificates;
         this.rules = rules;
         this.authenticator = authenticator;
@@ -103,12 +109,16 @@ public final class AccessFilter {
 
     /**
      * Fast-path authorization for a request that does not come from a browser. Returns true if authentication is off,
-     * or if this connection has already authenticated with the same client token and that token has the permission.
+     * or if the token has the permission, and is a verified login or has already authenticated this connection.
      * False is not a refusal: the request must then go through {@link #handle}.
      */
     public boolean passesAgain(Channel channel, Optional<String> authorization, Permission need) {
         if (tokens.isEmpty()) {
             return true;
+        }
+        Optional<Token> login = authorization.isPresent() ? loginOf(authorization.get()) : Optional.empty();
+        if (login.isPresent()) {
+            return need.isMetBy(login.get());
         }
         CachedCredential before = channel.attr(ACCEPTED).get();
         return before != null
@@ -131,13 +141,17 @@ public final class AccessFilter {
     }
 
     /**
-     * Returns the request's token, or empty if it is no longer valid. The result is cached on the connection, which
+     * Returns the request's token, or empty if it is no longer valid. A static token is cached on the connection, which
      * serves one request at a time, and is looked up again when the header or the token table changes.
      */
-    private static Optional<Token> currentToken(HttpServerRequest request, TokenTable table) {
+    private Optional<Token> currentToken(HttpServerRequest request, TokenTable table) {
         String header = request.getHeader(HttpHeaders.AUTHORIZATION);
         if (header == null) {
             return Optional.empty();
+        }
+        Optional<Token> login = loginOf(header);
+        if (login.isPresent()) {
+            return login;
         }
         if (request.connection() instanceof ConnectionBase connection) {
             CachedCredential accepted = connection.channel().attr(ACCEPTED).get();
@@ -178,12 +192,15 @@ public final class AccessFilter {
             requireSingleHost(request);
             String path = path(routing);
             if (tokens.isPresent()) {
-                check(request, path, tokens.get().get());
+                if (!check(request, path, tokens.get().get())) {
+                    verify(routing, path);
+                    return;
+                }
             } else if (peersShowCertificates && isInternal(path) && !hasClientCertificate(request)) {
                 throw forbidden(PEER);
             } else {
                 // Authentication is off, so refuse cross-origin writes from browsers, to prevent request forgery.
-                origins.check(request);
+                origins.check(request, false);
             }
             routing.next();
         } catch (ApiException refused) {
@@ -237,26 +254,84 @@ public final class AccessFilter {
         }
     }
 
-    private void check(HttpServerRequest request, String path, TokenTable table) {
+    /** Throws unless the request is authorized. Returns false if its token must be verified first. */
+    private boolean check(HttpServerRequest request, String path, TokenTable table) {
         String header = request.getHeader(HttpHeaders.AUTHORIZATION);
         if (header == null) {
             if (need(request, path) instanceof Permission.Nothing) {
                 cacheCredential(request, CachedCredential.NO_TOKEN);
-                return;
+                return true;
             }
             withoutToken.increment();
             throw new ApiException(ErrorCode.UNAUTHENTICATED, "there is no token: send Authorization: Bearer <token>");
+        }
+        Optional<Token> login = loginOf(header);
+        if (login.isPresent()) {
+            permitLogin(request, path, login.get());
+            return true;
         }
         CachedCredential before = request.connection() instanceof ConnectionBase connection
                 ? connection.channel().attr(ACCEPTED).get()
                 : null;
         if (before != null && before.matches(table.edition(), header)) {
             permit(request, path, before.token());
-            return;
+            return true;
         }
-        Token token = authenticator.authenticate(address(request), find(table, header));
+        Optional<Token> found = find(table, header);
+        if (found.isEmpty() && logins.isPresent() && Logins.isJwt(bearerToken(header))) {
+            return false;
+        }
+        Token token = authenticator.authenticate(address(request), found);
         permit(request, path, token);
         cacheCredential(request, new CachedCredential(table.edition(), header, token));
+        return true;
+    }
+
+    /** Verifies the request's token, and then passes the request to the next route or sends an error response. */
+    private void verify(RoutingContext routing, String path) {
+        HttpServerRequest request = routing.request();
+        String text = bearerToken(request.getHeader(HttpHeaders.AUTHORIZATION));
+        String address = address(request);
+        cacheCredential(request, CachedCredential.NO_TOKEN);
+        logins.orElseThrow().verify(text, address).onSuccess(refusal -> {
+            try {
+                if (refusal.isPresent()) {
+                    throw counted(refusal.get(), address);
+                }
+                permitLogin(request, path, logins.get().find(text).orElseThrow(AccessFilter::tokenRevoked));
+                // Later routes release what they reserve when the connection closes, which would not happen again.
+                if (!request.response().closed()) {
+                    routing.next();
+                }
+            } catch (ApiException refused) {
+                refuse(routing, refused);
+            }
+        });
+    }
+
+    private ApiException counted(Verdict.Refusal refusal, String address) {
+        switch (refusal.reason()) {
+            case EXPIRED -> withoutToken.increment();
+            case FORBIDDEN -> forbidden.increment();
+            case INVALID, OVERLOADED, UNAVAILABLE -> {}
+        }
+        return authenticator.refuse(address, refusal);
+    }
+
+    private void permitLogin(HttpServerRequest request, String path, Token token) {
+        cacheCredential(request, CachedCredential.NO_TOKEN);
+        origins.check(request, true);
+        if (!token.hasGrants() && !(need(request, path) instanceof Permission.Nothing)) {
+            forbidden.increment();
+            throw withoutLine(token);
+        }
+        permit(request, path, token);
+    }
+
+    private static ApiException withoutLine(Token token) {
+        return new ApiException(
+                ErrorCode.FORBIDDEN,
+                token.name() + " has logged in, but has no line in the file access; ask for a commit that adds one");
     }
 
     private void permit(HttpServerRequest request, String path, Token token) {
@@ -289,6 +364,9 @@ public final class AccessFilter {
         if (shown.isEmpty()) {
             return Optional.of(tokenRevoked());
         }
+        if (!shown.get().hasGrants()) {
+            return Optional.of(withoutLine(shown.get()));
+        }
         boolean permitted = shown.get().isAdmin() && !isInternal(path) || need.isMetBy(shown.get());
         return permitted
                 ? Optional.empty()
@@ -317,9 +395,19 @@ public final class AccessFilter {
     }
 
     private static Optional<Token> find(TokenTable table, String header) {
-        boolean bearer = header.length() <= SCHEME.length() + TOKEN_CHARS_MAX
-                && header.regionMatches(true, 0, SCHEME, 0, SCHEME.length());
-        return bearer ? table.find(header.substring(SCHEME.length()).strip()) : Optional.empty();
+        String text = header.length() <= SCHEME.length() + STATIC_TOKEN_CHARS_MAX ? bearerToken(header) : "";
+        return text.isEmpty() ? Optional.empty() : table.find(text);
+    }
+
+    private Optional<Token> loginOf(String header) {
+        return logins.isPresent() ? logins.get().find(bearerToken(header)) : Optional.empty();
+    }
+
+    /** Returns the token in an {@code Authorization} header, or an empty string if its scheme is not {@code Bearer}. */
+    public static String bearerToken(String header) {
+        return header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
+                ? header.substring(SCHEME.length()).strip()
+                : "";
     }
 
     private static boolean hasClientCertificate(HttpServerRequest request) {

@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.ashlar.access.login.Verdict;
 import dev.ashlar.access.token.Token;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
@@ -41,6 +42,24 @@ public final class Authenticator {
         }
         accepted(address, shown.get().name());
         return shown.get();
+    }
+
+    /**
+     * Returns the error for a token that failed its verification, and counts an invalid one as a failed login. A valid
+     * JWT is never throttled, since nobody can guess its signature. So a renewed token also works from an address that
+     * it shares with a bad client.
+     */
+    public ApiException refuse(String address, Verdict.Refusal refusal) {
+        if (refusal.reason() == Verdict.Reason.INVALID) {
+            try {
+                throttle(address, "");
+            } catch (ApiException tooMany) {
+                return new ApiException(
+                        tooMany.code(), tooMany.getMessage() + ": " + refusal.message(), tooMany.retryAfterMs());
+            }
+            failed(address);
+        }
+        return new ApiException(refusal.reason().code(), refusal.message());
     }
 
     /**

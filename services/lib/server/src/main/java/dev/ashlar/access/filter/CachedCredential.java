@@ -9,12 +9,12 @@ import dev.ashlar.access.token.Token;
  * The last accepted {@code Authorization} header of a connection, with its token. Clients repeat the header in every
  * request, so this cache saves hashing it each time.
  *
- * <p>Apart from requests in flight, this is the only place that holds a client's token secret, and it is released with
- * the connection. Immutable.
+ * <p>Apart from requests in flight, this is the only place that holds the secret of a static token, and it is released
+ * with the connection. Logins expire, so they have a cache of their own. Immutable.
  */
 final class CachedCredential {
     /**
-     * Placeholder that replaces a connection's cached token when an anonymous request to a public endpoint arrives.
+     * Placeholder that replaces a connection's cached token when a request with a login or without a token arrives.
      * Without it, {@link AccessFilter#isPeer} would judge that request by the previous request's token. It never
      * produces a cache hit.
      */

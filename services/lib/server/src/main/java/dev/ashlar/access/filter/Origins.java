@@ -23,10 +23,10 @@ import dev.ashlar.common.error.ErrorCode;
  * Cross-origin policy of the API. Browsers may call it from pages that this process serves and, through CORS, from the
  * configured origins.
  *
- * <p>A browser sends a page's simple requests to any server, and only hides the response. With authentication on, that
- * is harmless, since a foreign page has no token. With authentication off, {@link #check} prevents cross-site request
- * forgery against a cluster on a developer's machine. It relies on {@code Sec-Fetch-Site} and {@code Origin}, which
- * only browsers send. To prevent DNS rebinding, a request over loopback must also name a loopback host. Immutable.
+ * <p>A browser sends a page's simple requests to any server, and only hides the response. A foreign page has no static
+ * token, so {@link #check} must prevent cross-site request forgery in two cases: with authentication off, and for
+ * logins, since a proxy turns a person's cookie into a token. It relies on {@code Sec-Fetch-Site} and {@code Origin},
+ * which only browsers send. To prevent DNS rebinding, a request over loopback must also name a loopback host. Immutable.
  */
 public final class Origins {
     private static final Set<HttpMethod> SAFE = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS);
@@ -93,7 +93,7 @@ public final class Origins {
     }
 
     /** Throws {@code forbidden} for a write that a web page of a foreign origin has sent. */
-    void check(HttpServerRequest request) {
+    void check(HttpServerRequest request, boolean isLogin) {
         if (SAFE.contains(request.method()) || !isOfBrowser(request)) {
             return;
         }
@@ -103,7 +103,9 @@ public final class Origins {
             throw new ApiException(
                     ErrorCode.FORBIDDEN,
                     "a web page of " + (origin == null ? "another origin" : origin)
-                            + " may not change this cluster, which has no authentication. Nothing was changed. Name the origin in"
+                            + " may not change this cluster"
+                            + (isLogin ? " with your login" : ", which has no authentication")
+                            + ". Nothing was changed. Name the origin in"
                             + " ASHLAR_CORS_ORIGINS to permit it");
         }
     }

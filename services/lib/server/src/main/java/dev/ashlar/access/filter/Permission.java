@@ -24,13 +24,13 @@ public sealed interface Permission {
     }
 
     /**
-     * Requires any valid token. Routes whose keys are in the request body use this too, and check access to those keys
-     * with {@link AccessFilter#require} once they have parsed the body.
+     * Requires a valid token with any grant. Routes whose keys are in the request body use this too, and check access to
+     * those keys with {@link AccessFilter#require} once they have parsed the body.
      */
     record AnyToken() implements Permission {
         @Override
         public boolean isMetBy(Token token) {
-            return true;
+            return token.hasGrants();
         }
 
         @Override

@@ -61,6 +61,11 @@ public record Token(String name, List<Grant> grants, Map<String, List<Grant>> ke
         return onlyDefault ? Optional.of(DEFAULT) : Optional.empty();
     }
 
+    /** Whether this token has any permission. A login whose name is not in the file {@code access} has none. */
+    public boolean hasGrants() {
+        return !grants.isEmpty() || !keyspaces.isEmpty();
+    }
+
     /** Whether this token has administrator rights. The token of the cluster's own processes has them too. */
     public boolean isAdmin() {
         for (Grant grant : grants) {

@@ -30,6 +30,7 @@ public final class KubernetesApi implements AutoCloseable {
     private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
     private static final int TIMEOUT_MS = 5_000;
+    private static final String JSON = "application/json";
 
     private final Map<String, String> environment;
     private final Path account;
@@ -71,13 +72,26 @@ public final class KubernetesApi implements AutoCloseable {
         return send(HttpMethod.GET, path, "");
     }
 
+    /** Gets a resource that the API server offers only in another media type than JSON. */
+    public HttpAnswer get(String path, String mediaType) throws IOException, InterruptedException {
+        return send(request(HttpMethod.GET, path, JSON, token()).putHeader("Accept", mediaType), "");
+    }
+
+    /** Sends a {@code POST} with somebody else's token in place of this pod's. */
+    public HttpAnswer postAs(String token, String path, String json) throws IOException, InterruptedException {
+        if (!tls) {
+            throw new IOException("the API server's CA is missing, and a token is never sent in plain text");
+        }
+        return send(request(HttpMethod.POST, path, JSON, token), json);
+    }
+
     /**
      * Sends a request with a JSON body, which for {@code PATCH} is a merge patch. Throws only if no response arrives; a
      * response with an error status is returned.
      */
     public HttpAnswer send(HttpMethod method, String path, String json) throws IOException, InterruptedException {
-        String type = method.equals(HttpMethod.PATCH) ? "application/merge-patch+json" : "application/json";
-        return send(method, path, type, json);
+        String type = method.equals(HttpMethod.PATCH) ? "application/merge-patch+json" : JSON;
+        return send(request(method, path, type, token()), json);
     }
 
     /**
@@ -85,13 +99,12 @@ public final class KubernetesApi implements AutoCloseable {
      * object name.
      */
     public HttpAnswer apply(String path, String manager, String json) throws IOException, InterruptedException {
-        return send(
-                HttpMethod.PATCH, path + "?force=true&fieldManager=" + manager, "application/apply-patch+yaml", json);
+        String uri = path + "?force=true&fieldManager=" + manager;
+        return send(request(HttpMethod.PATCH, uri, "application/apply-patch+yaml", token()), json);
     }
 
-    private HttpAnswer send(HttpMethod method, String path, String type, String json)
-            throws IOException, InterruptedException {
-        RequestOptions request = new RequestOptions()
+    private RequestOptions request(HttpMethod method, String path, String type, String token) throws IOException {
+        return new RequestOptions()
                 .setMethod(method)
                 .setHost(host(environment))
                 .setPort(port())
@@ -99,9 +112,12 @@ public final class KubernetesApi implements AutoCloseable {
                 .setTimeout(TIMEOUT_MS)
                 // Set the Host header explicitly: Vert.x would omit the brackets around an IPv6 address.
                 .putHeader("Host", NetUtil.toSocketAddressString(host(environment), port()))
-                .putHeader("Accept", "application/json")
+                .putHeader("Accept", JSON)
                 .putHeader("Content-Type", type)
-                .putHeader("Authorization", "Bearer " + token());
+                .putHeader("Authorization", "Bearer " + token);
+    }
+
+    private HttpAnswer send(RequestOptions request, String json) throws IOException, InterruptedException {
         try {
             return HttpAnswer.of(client.request(request), Buffer.buffer(json))
                     .toCompletionStage()

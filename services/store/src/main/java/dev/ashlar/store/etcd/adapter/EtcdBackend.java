@@ -157,7 +157,7 @@ public final class EtcdBackend implements Backend {
 
     private Future<ByteString> login(AuthenticateRequest login, Caller caller) {
         if (permissions.areNeeded()) {
-            return Future.succeededFuture(Answers.encode(header(0), permissions.loginByToken(caller, login)));
+            return permissions.loginByToken(caller, login).map(response -> Answers.encode(header(0), response));
         }
         if (isGuest()) {
             return Future.failedFuture(guestRefusal(caller));

@@ -133,22 +133,18 @@ public class EtcdBackends implements Backends, KeyspaceDirectory {
 
     @Override
     public Future<Backend> of(Caller caller) {
-        try {
-            return named(permissions.authenticate(caller), caller);
-        } catch (EtcdException refused) {
-            return Future.failedFuture(refused);
-        }
+        return permissions.authenticate(caller).compose(name -> named(name, caller));
     }
 
     @Override
     public Future<Backend> forPublicCall(Caller caller) {
-        try {
-            return named(permissions.authenticate(caller), caller);
-        } catch (EtcdException refused) {
-            return refused.error() == EtcdError.NO_KEYSPACE
-                    ? Future.failedFuture(refused)
-                    : Future.succeededFuture(guest);
-        }
+        return permissions
+                .authenticate(caller)
+                .compose(
+                        name -> named(name, caller),
+                        failed -> failed instanceof EtcdException refused && refused.error() != EtcdError.NO_KEYSPACE
+                                ? Future.succeededFuture(guest)
+                                : Future.failedFuture(failed));
     }
 
     private Future<Backend> named(String name, Caller caller) {

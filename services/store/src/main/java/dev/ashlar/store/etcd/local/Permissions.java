@@ -10,10 +10,10 @@ import io.vertx.core.Future;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.filter.Authenticator;
+import dev.ashlar.access.login.Logins;
 import dev.ashlar.access.token.Token;
 import dev.ashlar.access.token.TokenTable;
 import dev.ashlar.common.error.ApiException;
-import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.access.Grants;
 import dev.ashlar.etcd.access.LoginRenewals;
 import dev.ashlar.etcd.call.Caller;
@@ -30,7 +30,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Authentication on etcd's port, with the tokens and the login throttle of the HTTP API: which keyspace a caller selects, and
- * what it may do there. A caller who shows a certificate and no token has the token whose name is in the certificate. In a
+ * what it may do there. A caller who shows a certificate and no token has the rights of the name in the certificate. In a
  * cluster without tokens etcd's users count, whose rights the leader checks: see {@link LocalExecutor}.
  *
  * <p>Refusals are {@link EtcdException}s. Any thread.
@@ -59,10 +59,42 @@ public class Permissions {
 
     /**
      * Authenticates a request and returns the name of its keyspace: the one that the host names, else the only one of the token,
-     * else {@code default}. Call it once for each request, since an invalid token counts as a guess.
+     * else {@code default}. Call it once for each request, since an invalid token counts as a guess. The future is complete
+     * at once, unless the token is a JWT that must be verified first.
      */
-    public String authenticate(Caller caller) {
-        Token token = tokenAfterThrottle(caller);
+    public Future<String> authenticate(Caller caller) {
+        try {
+            Optional<Token> login = access.loginOf(caller.token());
+            if (login.isPresent()) {
+                return Future.succeededFuture(keyspaceOf(caller, login.get()));
+            }
+            Optional<Token> token = tokenOf(caller);
+            if (token.isEmpty() && access.logins().isPresent() && Logins.isJwt(caller.token())) {
+                return verified(caller).map(verified -> keyspaceOf(caller, verified));
+            }
+            return Future.succeededFuture(keyspaceOf(caller, afterThrottle(caller, token)));
+        } catch (EtcdException refused) {
+            return Future.failedFuture(refused);
+        }
+    }
+
+    private Future<Token> verified(Caller caller) {
+        return access.logins()
+                .orElseThrow()
+                .verify(caller.token(), caller.address())
+                .map(refusal -> {
+                    if (refusal.isPresent()) {
+                        throw translated(access.authenticator().refuse(caller.address(), refusal.get()));
+                    }
+                    return access.loginOf(caller.token()).orElseThrow(EtcdError.INVALID_TOKEN::exception);
+                });
+    }
+
+    private String keyspaceOf(Caller caller, Token token) {
+        if (!token.hasGrants() && access.logins().isPresent()) {
+            throw EtcdError.PERMISSION_DENIED.exception(
+                    "The file access has no line for " + EtcdException.quoted(token.name()));
+        }
         String keyspace = hosts.keyspaceIn(caller.url()).or(token::onlyKeyspace).orElseGet(() -> {
             if (isKeyspaceRequired) {
                 throw EtcdError.KEYSPACE_NOT_NAMED.exception(HostNames.seenIn(caller.url()));
@@ -76,8 +108,7 @@ public class Permissions {
         return keyspace;
     }
 
-    private Token tokenAfterThrottle(Caller caller) {
-        Optional<Token> token = tokenOf(caller);
+    private Token afterThrottle(Caller caller, Optional<Token> token) {
         if (!access.isOn() || caller.token().isEmpty()) {
             // Neither a certificate nor a missing token is a guess.
             return token.orElseThrow(EtcdError.INVALID_TOKEN::exception);
@@ -85,11 +116,17 @@ public class Permissions {
         try {
             return access.authenticator().authenticate(caller.address(), token);
         } catch (ApiException refused) {
-            throw (refused.code() == ErrorCode.TOO_MANY_REQUESTS
-                            ? EtcdError.TOO_MANY_REQUESTS
-                            : EtcdError.INVALID_TOKEN)
-                    .exception();
+            throw translated(refused);
         }
+    }
+
+    private static EtcdException translated(ApiException refused) {
+        return switch (refused.code()) {
+            case TOO_MANY_REQUESTS -> EtcdError.TOO_MANY_REQUESTS.exception();
+            case LOGIN_UNAVAILABLE -> EtcdError.LOGIN_UNAVAILABLE.exception();
+            case FORBIDDEN -> EtcdError.PERMISSION_DENIED.exception("The login is refused: " + refused.getMessage());
+            default -> EtcdError.INVALID_TOKEN.exception();
+        };
     }
 
     private Optional<Token> tokenOf(Caller caller) {
@@ -99,13 +136,15 @@ public class Permissions {
     }
 
     /** {@code Authenticate} in a cluster with tokens: the password is a token, and the user name does not matter. */
-    public AuthenticateResponse loginByToken(Caller caller, AuthenticateRequest login) {
-        try {
-            var unused = authenticate(caller.withToken(login.getPassword()));
-        } catch (EtcdException refused) {
-            throw refused.error() == EtcdError.INVALID_TOKEN ? EtcdError.AUTH_FAILED.exception() : refused;
-        }
-        return AuthenticateResponse.newBuilder().setToken(login.getPassword()).build();
+    public Future<AuthenticateResponse> loginByToken(Caller caller, AuthenticateRequest login) {
+        return authenticate(caller.withToken(login.getPassword()))
+                .map(_ -> AuthenticateResponse.newBuilder()
+                        .setToken(login.getPassword())
+                        .build())
+                .recover(failed -> Future.failedFuture(
+                        failed instanceof EtcdException refused && refused.error() == EtcdError.INVALID_TOKEN
+                                ? EtcdError.AUTH_FAILED.exception()
+                                : failed));
     }
 
     /** {@code Authenticate} of one of etcd's users, behind the throttle. */

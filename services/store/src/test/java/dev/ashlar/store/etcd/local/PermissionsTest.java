@@ -70,10 +70,19 @@ class PermissionsTest {
         return new Caller(token, certified, ADDRESS, "http://" + host, 0, Future.succeededFuture());
     }
 
+    /** The result of a future that must be complete, since a static token needs no verification. */
+    private static <T> T atOnce(Future<T> future) {
+        assertThat(future.isComplete()).isTrue();
+        if (future.failed()) {
+            throw (EtcdException) future.cause();
+        }
+        return future.result();
+    }
+
     /** The keyspace, or the name of the error. */
     private static String selected(Access access, boolean isKeyspaceRequired, Caller caller) {
         try {
-            return new Permissions(access, HOSTS, isKeyspaceRequired).authenticate(caller);
+            return atOnce(new Permissions(access, HOSTS, isKeyspaceRequired).authenticate(caller));
         } catch (EtcdException refused) {
             return refused.error().name();
         }
@@ -132,13 +141,12 @@ class PermissionsTest {
     void aTokenAsThePasswordFollowsTheSameRules() {
         Permissions permissions = new Permissions(withTokens, HOSTS, true);
 
-        assertThat(permissions
-                        .loginByToken(caller("10.0.0.1", "", ""), login("a"))
+        assertThat(atOnce(permissions.loginByToken(caller("10.0.0.1", "", ""), login("a")))
                         .getToken())
                 .isEqualTo("a");
-        assertThatThrownBy(() -> permissions.loginByToken(caller("team-b:2379", "", ""), login("a")))
+        assertThatThrownBy(() -> atOnce(permissions.loginByToken(caller("team-b:2379", "", ""), login("a"))))
                 .hasMessageContainingAll("permission denied", "'team-b:2379'");
-        assertThatThrownBy(() -> permissions.loginByToken(caller("team-a", "", "a"), login("wrong")))
+        assertThatThrownBy(() -> atOnce(permissions.loginByToken(caller("team-a", "", "a"), login("wrong"))))
                 .hasMessage(EtcdError.AUTH_FAILED.text());
     }
 

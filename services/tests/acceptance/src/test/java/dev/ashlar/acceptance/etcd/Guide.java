@@ -13,7 +13,7 @@ import dev.ashlar.acceptance.cluster.LocalCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The page docs/etcd-programs.md, whose settings the tests give to real programs. */
-final class Guide {
+public final class Guide {
     private Guide() {}
 
     /** The block of code that begins with a text. */
@@ -45,7 +45,7 @@ final class Guide {
     }
 
     /** The program in a variable of the environment. Skips the test without one. */
-    static String program(String variable) {
+    public static String program(String variable) {
         Assumptions.assumeTrue(
                 System.getenv(variable) != null, () -> "SKIPPED: " + variable + " is not set to that program");
         return System.getenv(variable);

@@ -55,12 +55,12 @@ public record Secrets(Path directory, Map<String, String> tokens) {
     }
 
     /** Directory with the authority of clients. */
-    Path clients() {
+    public Path clients() {
         return directory.resolve("clients");
     }
 
     /** Makes the certificate of a client, and the authority unless it is there. Returns the certificate's directory. */
-    static Path certificate(Path authority, String name) throws IOException, InterruptedException {
+    public static Path certificate(Path authority, String name) throws IOException, InterruptedException {
         run("etcd/client-certificates/make-certificate", List.of(authority.toString(), name));
         return authority.resolve(name);
     }

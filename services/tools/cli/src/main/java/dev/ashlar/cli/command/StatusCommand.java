@@ -41,7 +41,7 @@ public final class StatusCommand implements Command {
                 .flag(
                         "--check",
                         "Exit code 1 unless the health is ok, the cluster's keys are open, no keyspace is full, and all quotas"
-                                + " are valid.")
+                                + " and logins are valid.")
                 .flag("-w, --watch", "A live view of processes, versions and the last 15 minutes, until Ctrl-C.")
                 .option("--frames", "N", "With --watch: end after N frames.")
                 .footer(
@@ -81,11 +81,16 @@ public final class StatusCommand implements Command {
             keys = probeKeys(response.from());
         }
         boolean isClosed = keys == Keys.CLOSED;
+        List<String> loginProblems = view.warnings().stream()
+                .filter(warning -> warning.startsWith(ClusterView.LOGINS_BROKEN))
+                .toList();
         if (json) {
             root.terminal().out().println(JsonValue.of(response));
-            Stream.concat(
-                            keyspaceProblems.stream(),
-                            Stream.of(KeyspaceLine.CLUSTER_CLOSED).filter(_ -> isClosed))
+            Stream.of(
+                            keyspaceProblems,
+                            loginProblems,
+                            isClosed ? List.of(KeyspaceLine.CLUSTER_CLOSED) : List.<String>of())
+                    .flatMap(List::stream)
                     .forEach(problem -> root.terminal().err().println("ashlar: " + ValuePreview.printable(problem)));
         } else {
             ClusterTables.print(view, KeyspaceLine.of(keyspaces), root.terminal());
@@ -100,7 +105,8 @@ public final class StatusCommand implements Command {
                     .println("ashlar: cannot tell whether the keys are open: a read from " + response.from()
                             + " failed or got no response. Try again, or ask another store.");
         }
-        boolean isWell = Health.isOk(view) && keyspaceProblems.isEmpty() && keys == Keys.NOT_CLOSED;
+        boolean isWell =
+                Health.isOk(view) && keyspaceProblems.isEmpty() && loginProblems.isEmpty() && keys == Keys.NOT_CLOSED;
         return (check && !isWell ? ExitCode.NO : ExitCode.OK).number();
     }
 

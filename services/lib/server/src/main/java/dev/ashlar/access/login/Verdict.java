@@ -1,0 +1,50 @@
+package dev.ashlar.access.login;
+
+import java.util.List;
+import java.util.function.LongPredicate;
+
+import dev.ashlar.common.error.ErrorCode;
+
+/** The result of verifying a token. */
+public sealed interface Verdict {
+    /**
+     * The subject of a valid token.
+     *
+     * @param name the subject as the file {@code access} names it, such as {@code serviceaccount:shop/api}
+     * @param groups the subject's groups in the same form, such as {@code group:team-a}
+     * @param isStillValid whether the issuer still stands behind the token, given the milliseconds since its last use.
+     *     Called every few seconds for as long as the token is cached, and must not block
+     */
+    record Identity(String name, List<String> groups, long expiresAtMs, LongPredicate isStillValid)
+            implements Verdict {}
+
+    /**
+     * The refusal of a token.
+     *
+     * @param message tells the client why; never contains a part of the token
+     */
+    record Refusal(Reason reason, String message) implements Verdict {}
+
+    /** Why a token is refused. Only {@link #INVALID} counts as a failed login. */
+    enum Reason {
+        INVALID(ErrorCode.UNAUTHENTICATED),
+        EXPIRED(ErrorCode.UNAUTHENTICATED),
+        FORBIDDEN(ErrorCode.FORBIDDEN),
+        OVERLOADED(ErrorCode.TOO_MANY_REQUESTS),
+        UNAVAILABLE(ErrorCode.LOGIN_UNAVAILABLE);
+
+        private final ErrorCode code;
+
+        Reason(ErrorCode code) {
+            this.code = code;
+        }
+
+        public ErrorCode code() {
+            return code;
+        }
+
+        public Refusal because(String message) {
+            return new Refusal(this, message);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package dev.ashlar.node.login;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.PemTrustOptions;
+import io.vertx.core.net.SocketAddress;
+
+import dev.ashlar.access.filter.Origins;
+
+/** Fetches the keys of an OIDC provider, at the address in its discovery document. Follows no redirect. Blocks. */
+final class OidcDiscovery implements SigningKeys.Source {
+    private static final int TIMEOUT_MS = 3_000;
+    private static final int BODY_BYTES_MAX = 1 << 20;
+    private static final int ADDRESSES_MAX = 3;
+
+    private final Vertx vertx;
+    private final String issuer;
+    private final Optional<String> caFile;
+    private final ObjectMapper json = new ObjectMapper();
+
+    OidcDiscovery(Vertx vertx, String issuer, Optional<String> caFile) {
+        this.vertx = vertx;
+        this.issuer = issuer;
+        this.caFile = caFile;
+    }
+
+    /** Parses a URL from which keys can be fetched safely: by HTTPS, or on this machine. */
+    static Optional<URI> secureUrl(String text) {
+        try {
+            URI url = new URI(text);
+            String host = String.valueOf(url.getHost());
+            boolean isLocal = host.equals("localhost") || Origins.isLoopback(host);
+            boolean isSecure = "https".equals(url.getScheme()) || ("http".equals(url.getScheme()) && isLocal);
+            return Optional.of(url).filter(_ -> isSecure && url.getHost() != null && url.getUserInfo() == null);
+        } catch (URISyntaxException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public String fetch() throws IOException, InterruptedException {
+        HttpClientOptions options = new HttpClientOptions().setConnectTimeout(TIMEOUT_MS);
+        // Each fetch has a new client, which reads the CA again.
+        caFile.ifPresent(file -> options.setTrustOptions(new PemTrustOptions().addCertPath(file)));
+        HttpClient client = vertx.createHttpClient(options);
+        try {
+            JsonNode document = json.readTree(
+                    get(client, URI.create(issuer.replaceFirst("/$", "") + "/.well-known/openid-configuration")));
+            String stated = document.path("issuer").asText();
+            if (!stated.equals(issuer)) {
+                throw new IOException("its discovery document names the issuer '" + stated
+                        + "', and ASHLAR_OIDC_ISSUER must be exactly the same");
+            }
+            URI keys = secureUrl(document.path("jwks_uri").asText())
+                    .filter(url -> url.getScheme().equals("https") || issuer.startsWith("http:"))
+                    .orElseThrow(() -> new IOException("its discovery document has no jwks_uri with https"));
+            return get(client, keys);
+        } catch (JsonProcessingException malformed) {
+            throw new IOException("its discovery document is not JSON", malformed);
+        } finally {
+            var unused = client.close();
+        }
+    }
+
+    private static String get(HttpClient client, URI url) throws IOException, InterruptedException {
+        // Resolve the name on this thread, since Vert.x would block an event loop with it.
+        InetAddress[] addresses = InetAddress.getAllByName(url.getHost());
+        Throwable failure = null;
+        for (int i = 0; i < Math.min(addresses.length, ADDRESSES_MAX); i++) {
+            RequestOptions request = new RequestOptions()
+                    .setAbsoluteURI(url.toString())
+                    .putHeader("Accept", "application/json, application/jwk-set+json");
+            request.setServer(SocketAddress.inetSocketAddress(request.getPort(), addresses[i].getHostAddress()));
+            try {
+                return client.request(request)
+                        .compose(open -> open.send().compose(OidcDiscovery::body))
+                        .toCompletionStage()
+                        .toCompletableFuture()
+                        .get(2L * TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            } catch (ExecutionException failed) {
+                failure = failure == null ? failed.getCause() : failure;
+            } catch (TimeoutException late) {
+                failure = failure == null ? new IOException("no response in time", late) : failure;
+            }
+        }
+        throw new IOException("GET " + url + " failed: " + failure.getMessage(), failure);
+    }
+
+    private static Future<String> body(HttpClientResponse response) {
+        if (response.statusCode() != 200) {
+            return Future.failedFuture("status " + response.statusCode());
+        }
+        Buffer body = Buffer.buffer();
+        response.handler(part -> {
+            if (body.length() <= BODY_BYTES_MAX) {
+                body.appendBuffer(part);
+            } else {
+                response.request().reset();
+            }
+        });
+        return response.end()
+                .transform(ended -> body.length() > BODY_BYTES_MAX
+                        ? Future.failedFuture("the response has more than " + BODY_BYTES_MAX + " bytes")
+                        : ended.succeeded()
+                                ? Future.succeededFuture(body.toString())
+                                : Future.failedFuture(ended.cause()));
+    }
+}

@@ -1,0 +1,186 @@
+package dev.ashlar.node.login;
+
+import java.io.IOException;
+import java.security.Key;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+import org.jose4j.jwk.JsonWebKey;
+import org.jose4j.jwk.JsonWebKeySet;
+import org.jose4j.jwk.PublicJsonWebKey;
+import org.jose4j.lang.JoseException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.ashlar.access.token.TokenTable;
+import dev.ashlar.common.cluster.ClusterView;
+
+/**
+ * The public keys of one issuer.
+ *
+ * <ol>
+ *   <li>They are fetched every five minutes, and every ten seconds after a failure. The previous keys stay in use until
+ *       a fetch succeeds, also across a restart.
+ *   <li>A token with an unknown key causes a further fetch, at most every ten seconds.
+ *   <li>Each issuer has its own thread, so one that hangs does not delay the tokens of another.
+ * </ol>
+ *
+ * <p>Thread-safe.
+ */
+final class SigningKeys implements AutoCloseable {
+    static final long REFRESH_MS = 300_000;
+    static final long RETRY_MS = 10_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(SigningKeys.class);
+    private static final long TICK_MS = 1_000;
+    private static final int PROBLEM_CHARS_MAX = 250;
+
+    /** Fetches a JSON Web Key Set (RFC 7517). Blocks, for a bounded time. */
+    interface Source {
+        String fetch() throws IOException, InterruptedException;
+    }
+
+    private record Keys(String json, List<JsonWebKey> all, Set<Key> publicKeys) {}
+
+    private final String owner;
+    private final String fileName;
+    private final Source source;
+    private final SavedState saved;
+    private final LongSupplier clockMs;
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("ashlar-signing-keys").factory());
+
+    private volatile Keys keys = new Keys("", List.of(), Set.of());
+    /** Why the last fetch failed; empty if it succeeded. */
+    private volatile Optional<String> problem = Optional.empty();
+
+    private CompletableFuture<Void> fetch = CompletableFuture.completedFuture(null);
+    private long fetchedMs;
+    private long demandedMs;
+
+    /**
+     * Loads the saved keys, and starts fetching.
+     *
+     * @param owner names the issuer in messages, and selects its saved keys
+     */
+    SigningKeys(String owner, Source source, SavedState saved, LongSupplier clockMs) {
+        this.owner = owner;
+        this.fileName = "keys-" + TokenTable.proof(owner);
+        this.source = source;
+        this.saved = saved;
+        this.clockMs = clockMs;
+        String json = saved.read(fileName);
+        try {
+            keys = json.isEmpty() ? keys : parse(json);
+        } catch (IOException damaged) {
+            LOG.warn("the saved signing keys of {} are ignored: {}", owner, damaged.getMessage());
+        }
+        startFetch();
+        var unused = thread.scheduleWithFixedDelay(this::tick, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private static Keys parse(String json) throws IOException {
+        List<JsonWebKey> all;
+        try {
+            // jose4j skips the keys whose type it does not know.
+            all = new JsonWebKeySet(json)
+                    .getJsonWebKeys().stream()
+                            .filter(PublicJsonWebKey.class::isInstance)
+                            .toList();
+        } catch (JoseException | RuntimeException malformed) {
+            throw new IOException("the response is no JSON Web Key Set", malformed);
+        }
+        if (all.isEmpty()) {
+            throw new IOException("the key set has no public key");
+        }
+        return new Keys(json, all, all.stream().map(JsonWebKey::getKey).collect(Collectors.toUnmodifiableSet()));
+    }
+
+    private synchronized void tick() {
+        if (Math.abs(clockMs.getAsLong() - fetchedMs) >= (problem.isEmpty() ? REFRESH_MS : RETRY_MS)) {
+            startFetch();
+        }
+    }
+
+    /** Fetches the keys for a token whose key is unknown, unless that was done recently. The future never fails. */
+    synchronized CompletableFuture<Void> refresh() {
+        if (problem.isPresent()) {
+            // The retries are frequent enough, and a request should not wait for an issuer that is known to hang.
+            return CompletableFuture.completedFuture(null);
+        }
+        if (fetch.isDone() && Math.abs(clockMs.getAsLong() - demandedMs) >= RETRY_MS) {
+            demandedMs = clockMs.getAsLong();
+            startFetch();
+        }
+        return fetch;
+    }
+
+    private synchronized void startFetch() {
+        if (fetch.isDone()) {
+            fetchedMs = clockMs.getAsLong();
+            fetch = CompletableFuture.runAsync(this::fetchNow, thread);
+        }
+    }
+
+    private void fetchNow() {
+        try {
+            String json = source.fetch();
+            if (!json.equals(keys.json())) {
+                keys = parse(json);
+                saved.write(fileName, json);
+            }
+            if (problem.isPresent()) {
+                LOG.info("the signing keys of {} can be fetched again", owner);
+            }
+            problem = Optional.empty();
+        } catch (IOException | RuntimeException failed) {
+            boolean isNew = problem.isEmpty();
+            String why = String.valueOf(failed.getMessage()).replaceAll("[^ -~]", "?");
+            problem = Optional.of(why.substring(0, Math.min(why.length(), PROBLEM_CHARS_MAX)));
+            if (isNew) {
+                LOG.warn(warning().orElseThrow());
+            }
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    List<JsonWebKey> all() {
+        return keys.all();
+    }
+
+    /** Whether the issuer still publishes a key. */
+    boolean has(Key key) {
+        return keys.publicKeys().contains(key);
+    }
+
+    /** Whether the last fetch failed, so that the issuer may have keys that are missing here. */
+    boolean mayBeOutdated() {
+        return problem.isPresent();
+    }
+
+    String owner() {
+        return owner;
+    }
+
+    /** The failure of the last fetch, in the form of the cluster's warnings. */
+    Optional<String> warning() {
+        return problem.map(why -> keys.all().isEmpty()
+                ? ClusterView.LOGINS_BROKEN + "the signing keys of " + owner
+                        + " cannot be fetched, so its tokens are refused: " + why
+                : "login_keys_outdated: the signing keys of " + owner
+                        + " cannot be fetched, so only tokens with known keys work: " + why);
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,240 @@
+package dev.ashlar.access.login;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.vertx.core.Future;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import dev.ashlar.access.login.Verdict.Identity;
+import dev.ashlar.access.login.Verdict.Reason;
+import dev.ashlar.access.login.Verdict.Refusal;
+import dev.ashlar.common.Limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The cache, the file and admission control in virtual time, with verdicts that each test supplies. */
+class LoginsTest {
+    private static final String TOKEN = "eyJ.payload." + "s".repeat(100);
+    private static final String ANA = "user:ana";
+    private static final Refusal INVALID = Reason.INVALID.because("invalid");
+
+    private final AtomicLong nowMs = new AtomicLong(1_000_000);
+    private final AtomicInteger verifications = new AtomicInteger();
+    private final AtomicBoolean isStillValid = new AtomicBoolean(true);
+    private final Map<String, CompletableFuture<Verdict>> verdicts = new ConcurrentHashMap<>();
+    private Path file;
+    private Logins logins;
+
+    @BeforeEach
+    void open(@TempDir Path directory) throws IOException {
+        file = Files.writeString(directory.resolve("access"), ANA + " write\n");
+        Verifier verifier = new Verifier() {
+            @Override
+            public CompletableFuture<Verdict> verify(String token) {
+                verifications.incrementAndGet();
+                return verdictOn(token);
+            }
+
+            @Override
+            public List<String> warnings() {
+                return List.of();
+            }
+
+            @Override
+            public void close() {}
+        };
+        logins = new Logins(new AccessFile(file, Map.of()), verifier, nowMs::get);
+    }
+
+    @AfterEach
+    void close() {
+        logins.close();
+    }
+
+    private CompletableFuture<Verdict> verdictOn(String token) {
+        return verdicts.computeIfAbsent(token, _ -> new CompletableFuture<>());
+    }
+
+    private Identity identity(String name) {
+        return new Identity(name, List.of(), nowMs.get() + 600_000, _ -> isStillValid.get());
+    }
+
+    private Optional<Reason> logIn(String token, String address, Verdict verdict) {
+        verdictOn(token).complete(verdict);
+        return join(logins.verify(token, address));
+    }
+
+    private static Optional<Reason> join(Future<Optional<Refusal>> result) {
+        return result.toCompletionStage()
+                .toCompletableFuture()
+                .orTimeout(30, TimeUnit.SECONDS)
+                .join()
+                .map(Refusal::reason);
+    }
+
+    private void commit(String lines) throws IOException {
+        Files.move(Files.writeString(file.resolveSibling("next"), lines), file, StandardCopyOption.ATOMIC_MOVE);
+        logins.tick();
+    }
+
+    @Test
+    void aVerifiedTokenIsKnownUntilItExpires() {
+        assertThat(logins.find(TOKEN)).isEmpty();
+
+        assertThat(logIn(TOKEN, "a", identity(ANA))).isEmpty();
+
+        nowMs.addAndGet(599_999);
+        assertThat(logins.find(TOKEN).orElseThrow().mayWrite("key")).isTrue();
+        nowMs.incrementAndGet();
+        assertThat(logins.find(TOKEN)).isEmpty();
+    }
+
+    @Test
+    void aTokenThatDiffersInOneCharacterIsNotKnown() {
+        assertThat(logIn(TOKEN, "a", identity(ANA))).isEmpty();
+
+        for (int i = 0; i < TOKEN.length(); i++) {
+            assertThat(logins.find(TOKEN.substring(0, i) + "X" + TOKEN.substring(i + 1)))
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void rightsFollowTheFileWithoutAnotherVerification() throws IOException {
+        assertThat(logIn(TOKEN, "a", identity(ANA))).isEmpty();
+
+        commit("");
+        assertThat(logins.find(TOKEN).orElseThrow().hasGrants()).isFalse();
+        commit("not a line\n" + ANA + " read\n");
+
+        assertThat(logins.find(TOKEN).orElseThrow().mayRead("key")).isTrue();
+        assertThat(logins.find(TOKEN).orElseThrow().mayWrite("key")).isFalse();
+        assertThat(logins.warnings()).singleElement().asString().startsWith("logins_broken: line 1 ");
+        assertThat(verifications).hasValue(1);
+    }
+
+    @Test
+    void aMissingFileGrantsNothingUntilItReturns() throws IOException {
+        assertThat(logIn(TOKEN, "a", identity(ANA))).isEmpty();
+
+        Files.delete(file);
+        logins.tick();
+
+        assertThat(logins.find(TOKEN).orElseThrow().hasGrants()).isFalse();
+        assertThat(logins.warnings()).singleElement().asString().contains("cannot be read");
+        commit(ANA + " write\n");
+        assertThat(logins.find(TOKEN).orElseThrow().hasGrants()).isTrue();
+        assertThat(logins.warnings()).isEmpty();
+    }
+
+    @Test
+    void manyInvalidLinesMakeFewWarnings() throws IOException {
+        commit("wrong\n".repeat(1_000));
+
+        assertThat(logins.warnings()).hasSize(4).last().asString().contains("997 further");
+    }
+
+    @Test
+    void aRevokedTokenIsForgotten() {
+        assertThat(logIn(TOKEN, "a", identity(ANA))).isEmpty();
+
+        isStillValid.set(false);
+        logins.tick();
+
+        assertThat(logins.find(TOKEN)).isEmpty();
+    }
+
+    @Test
+    void concurrentRequestsShareOneVerificationUpToALimit() {
+        Future<Optional<Refusal>> last = null;
+        for (int i = 0; i < Limits.WAITING_LOGINS_MAX; i++) {
+            last = logins.verify(TOKEN, "a");
+        }
+        assertThat(join(logins.verify(TOKEN, "a"))).contains(Reason.OVERLOADED);
+
+        verdictOn(TOKEN).complete(identity(ANA));
+
+        assertThat(join(last)).isEmpty();
+        assertThat(verifications).hasValue(1);
+        assertThat(logIn(TOKEN + "2", "a", identity(ANA))).isEmpty();
+    }
+
+    @Test
+    void aClientThatRepeatsABadTokenDoesNotKeepOthersAtItsAddressOut() {
+        for (int i = 0; i < 1_000; i++) {
+            assertThat(logIn("eyJ.bad.token", "proxy", INVALID)).contains(Reason.INVALID);
+        }
+
+        assertThat(verifications).hasValue(1);
+        assertThat(logIn(TOKEN, "proxy", identity(ANA))).isEmpty();
+    }
+
+    @Test
+    void aFloodCausesLimitedWorkAndAffectsOnlyNewTokensOfItsAddress() {
+        assertThat(logIn(TOKEN, "flood", identity(ANA))).isEmpty();
+
+        for (int i = 0; i < 1_000; i++) {
+            assertThat(logIn("eyJ.bad." + i, "flood", INVALID))
+                    .contains(i < Limits.VERIFICATIONS_PER_ADDRESS_MAX ? Reason.INVALID : Reason.OVERLOADED);
+        }
+
+        assertThat(verifications).hasValue(1 + Limits.VERIFICATIONS_PER_ADDRESS_MAX);
+        assertThat(logins.find(TOKEN)).isPresent();
+        assertThat(logIn(TOKEN + "2", "other", identity(ANA))).isEmpty();
+        nowMs.addAndGet(Verifications.REFUSAL_MS);
+        logins.tick();
+        assertThat(logIn(TOKEN + "3", "flood", identity(ANA))).isEmpty();
+    }
+
+    @Test
+    void aFailingVerifierRefusesTheToken() {
+        verdictOn(TOKEN).completeExceptionally(new IllegalStateException(TOKEN));
+
+        assertThat(join(logins.verify(TOKEN, "a"))).contains(Reason.UNAVAILABLE);
+        assertThat(logins.find(TOKEN)).isEmpty();
+    }
+
+    @Test
+    void anOverlongTokenIsNotVerified() {
+        String longest = "eyJ.a." + "s".repeat(Limits.TOKEN_CHARS_MAX - 6);
+
+        assertThat(logIn(longest + "s", "a", identity(ANA))).contains(Reason.INVALID);
+        assertThat(logIn(longest, "a", identity(ANA))).isEmpty();
+    }
+
+    @Test
+    void aFullCacheKeepsTheTokensInUseAndPrefersThoseWithALine() {
+        AccessList list = AccessList.parse(ANA + " write", Map.of());
+        LoginCache cache = new LoginCache(20_000);
+        TokenText idle = new TokenText("idle");
+        TokenText busy = new TokenText("busy");
+        cache.put(idle, identity(ANA), list, 0);
+        cache.put(busy, identity(ANA), list, 0);
+
+        for (int i = 0; i < 500; i++) {
+            cache.put(new TokenText("stranger" + i), identity("user:stranger"), list, i);
+        }
+        assertThat(cache.find(idle, list, 500)).isPresent();
+        for (int i = 1; i < 500; i++) {
+            assertThat(cache.find(busy, list, 1_000L * i)).isPresent();
+            cache.put(new TokenText("colleague" + i), identity(ANA), list, 1_000L * i);
+        }
+
+        assertThat(cache.find(idle, list, 500_000)).isEmpty();
+    }
+}

@@ -1,0 +1,321 @@
+package dev.ashlar.node.login;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.Key;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import org.jose4j.json.JsonUtil;
+import org.jose4j.jwk.EcJwkGenerator;
+import org.jose4j.jwk.JsonWebKeySet;
+import org.jose4j.jwk.PublicJsonWebKey;
+import org.jose4j.jwk.RsaJwkGenerator;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.keys.EllipticCurves;
+import org.jose4j.keys.HmacKey;
+import org.jose4j.lang.JoseException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import dev.ashlar.access.login.Verdict;
+import dev.ashlar.access.login.Verdict.Identity;
+import dev.ashlar.access.login.Verdict.Reason;
+import dev.ashlar.access.login.Verdict.Refusal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Tokens of a cluster and of a provider, whose keys come from memory. */
+class JwtVerifierTest {
+    private static final long NOW_S = 2_000_000_000;
+
+    private static PublicJsonWebKey clusterKey;
+    private static PublicJsonWebKey providerKey;
+    private static PublicJsonWebKey nextKey;
+
+    @TempDir
+    private Path saved;
+
+    private final AtomicLong nowMs = new AtomicLong(NOW_S * 1_000);
+    private final AtomicInteger fetches = new AtomicInteger();
+    private volatile SigningKeys.Source provider = () -> keySet(providerKey);
+    private SigningKeys providerKeys;
+    private JwtVerifier verifier;
+
+    @BeforeAll
+    static void generateKeys() throws JoseException {
+        clusterKey = RsaJwkGenerator.generateJwk(2048);
+        clusterKey.setKeyId("cluster");
+        providerKey = EcJwkGenerator.generateJwk(EllipticCurves.P256);
+        providerKey.setKeyId("provider");
+        nextKey = EcJwkGenerator.generateJwk(EllipticCurves.P256);
+        nextKey.setKeyId("next");
+    }
+
+    @BeforeEach
+    void start() {
+        SavedState state = new SavedState(Optional.of(saved));
+        SigningKeys.Source counted = () -> {
+            fetches.incrementAndGet();
+            return provider.fetch();
+        };
+        providerKeys = new SigningKeys("the provider", counted, state, nowMs::get);
+        verifier = new JwtVerifier(
+                List.of(
+                        new Issuer(
+                                () -> Optional.of("https://cluster"),
+                                List.of("ashlar"),
+                                new SigningKeys("Kubernetes", () -> keySet(clusterKey), state, nowMs::get),
+                                Issuer.serviceAccounts()),
+                        new Issuer(
+                                () -> Optional.of("https://provider"),
+                                List.of("dashboard", "cli"),
+                                providerKeys,
+                                Issuer.people("email", "groups"))),
+                Optional.empty(),
+                nowMs::get);
+    }
+
+    @AfterEach
+    void stop() {
+        verifier.close();
+    }
+
+    private static String keySet(PublicJsonWebKey... keys) {
+        return new JsonWebKeySet(keys).toJson();
+    }
+
+    private static String claims(String json, String changes) throws JoseException {
+        Map<String, Object> claims = new HashMap<>(JsonUtil.parseJson(json.replace('\'', '"')));
+        claims.put("exp", NOW_S + 600);
+        claims.putAll(JsonUtil.parseJson("{" + changes.replace('\'', '"') + "}"));
+        claims.values().removeIf(value -> value == null);
+        return JsonUtil.toJson(claims);
+    }
+
+    private static String ofPod(String changes) throws JoseException {
+        return claims("{'iss':'https://cluster','aud':['ashlar'],'sub':'system:serviceaccount:shop:api'}", changes);
+    }
+
+    private static String ofPerson(String changes) throws JoseException {
+        return claims("{'iss':'https://provider','aud':'cli','email':'ana@example.com','email_verified':true}", changes);
+    }
+
+    private static String sign(String claims, PublicJsonWebKey key) throws JoseException {
+        return sign(claims, key, _ -> {});
+    }
+
+    private static String sign(String claims, PublicJsonWebKey key, Consumer<JsonWebSignature> change)
+            throws JoseException {
+        JsonWebSignature signature = new JsonWebSignature();
+        signature.setPayload(claims);
+        signature.setKey(key.getPrivateKey());
+        signature.setKeyIdHeaderValue(key.getKeyId());
+        signature.setAlgorithmHeaderValue(key.getKeyType().equals("RSA") ? "RS256" : "ES256");
+        change.accept(signature);
+        return signature.getCompactSerialization();
+    }
+
+    private static String base64(String text) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Verdict verify(String token) {
+        return verifier.verify(token).orTimeout(30, TimeUnit.SECONDS).join();
+    }
+
+    /** The name and groups of a valid token, or the reason of a refusal. */
+    private String outcome(String token) {
+        return switch (verify(token)) {
+            case Identity identity -> (identity.name() + " " + String.join(" ", identity.groups())).strip();
+            case Refusal refusal -> {
+                assertThat(Stream.of(token.split("\\.")).filter(part -> part.length() > 8))
+                        .noneMatch(refusal.message()::contains);
+                yield refusal.reason().name();
+            }
+        };
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ``                                     | serviceaccount:shop/api
+            'aud':['vault','ashlar']               | serviceaccount:shop/api
+            'aud':'ashlar'                         | serviceaccount:shop/api
+            'aud':['https://cluster']              | INVALID
+            'aud':['ashlar-2']                     | INVALID
+            'aud':['cli']                          | INVALID
+            'aud':[]                               | INVALID
+            'aud':null                             | INVALID
+            'iss':'https://cluster/'               | INVALID
+            'iss':'https://provider'               | INVALID
+            'iss':'kubernetes/serviceaccount'      | INVALID
+            'iss':['https://cluster']              | INVALID
+            'iss':null                             | INVALID
+            'exp':2000000001                       | serviceaccount:shop/api
+            'exp':2000000000                       | EXPIRED
+            'exp':'2000000600'                     | INVALID
+            'exp':9223372036854775807              | INVALID
+            'exp':null                             | INVALID
+            'nbf':2000000030,'iat':2000000030      | serviceaccount:shop/api
+            'nbf':2000000090                       | INVALID
+            'sub':'system:node:node-1'             | INVALID
+            'sub':'system:serviceaccount:shop:a:b' | INVALID
+            'sub':null                             | INVALID
+            'groups':['admins']                    | serviceaccount:shop/api
+            """)
+    void theClaimsOfAPod(String changes, String expected) throws JoseException {
+        assertThat(outcome(sign(ofPod(changes), clusterKey))).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ``                                       | user:ana@example.com
+            'aud':['dashboard','other']              | user:ana@example.com
+            'aud':'ashlar'                           | INVALID
+            'iss':'https://cluster','aud':'ashlar'   | INVALID
+            'groups':['a','B',7]                     | user:ana@example.com group:a group:B
+            'groups':'a'                             | user:ana@example.com group:a
+            'groups':{'a':true}                      | user:ana@example.com
+            'email_verified':'true'                  | user:ana@example.com
+            'email_verified':false                   | FORBIDDEN
+            'email_verified':'false'                 | FORBIDDEN
+            'email_verified':null                    | FORBIDDEN
+            'email':''                               | FORBIDDEN
+            'email':null                             | FORBIDDEN
+            'email':'serviceaccount:shop/api'        | user:serviceaccount:shop/api
+            """)
+    void theClaimsOfAPerson(String changes, String expected) throws JoseException {
+        assertThat(outcome(sign(ofPerson(changes), providerKey))).isEqualTo(expected);
+    }
+
+    @Test
+    void onlyTheIssuersKeyAndTheTwoAlgorithmsMakeAValidSignature() throws JoseException {
+        String claims = ofPod("");
+        String valid = sign(claims, clusterKey);
+        String[] parts = valid.split("\\.", -1);
+        Key publicAsSecret = new HmacKey(clusterKey.getPublicKey().getEncoded());
+        List<String> forged = new ArrayList<>(List.of(
+                sign(claims, providerKey),
+                sign(claims, nextKey, jws -> jws.setKeyIdHeaderValue("cluster")),
+                sign(claims, nextKey, jws -> jws.getHeaders().setJwkHeaderValue("jwk", nextKey)),
+                sign(ofPerson(""), nextKey, jws -> jws.setKeyIdHeaderValue("provider")),
+                sign(claims, clusterKey, jws -> jws.setAlgorithmHeaderValue("PS256")),
+                sign(claims, clusterKey, jws -> jws.setCriticalHeaderNames("unknown")),
+                sign(claims, clusterKey, jws -> {
+                    jws.setAlgorithmHeaderValue("HS256");
+                    jws.setKey(publicAsSecret);
+                }),
+                parts[0] + "." + base64(ofPod("'sub':'system:serviceaccount:ops:root'")) + "." + parts[2],
+                parts[0] + "." + parts[1] + ".",
+                base64("{\"alg\":\"ES256\"}") + "." + base64(ofPerson("")) + "." + "A".repeat(86),
+                valid + "=",
+                valid + "." + parts[2],
+                "e.e.e",
+                parts[0] + "." + base64("[".repeat(2_500) + "]".repeat(2_500)) + "." + parts[2],
+                base64("{\"alg\":\"RS256\",\"kid\":7}") + "." + parts[1] + "." + parts[2]));
+        for (String algorithm : List.of("\"none\"", "\"None\"", "7", "null")) {
+            forged.add(base64("{\"alg\":" + algorithm + "}") + "." + parts[1] + ".");
+        }
+
+        assertThat(outcome(valid)).isEqualTo("serviceaccount:shop/api");
+        assertThat(forged).allSatisfy(token -> assertThat(outcome(token)).isEqualTo("INVALID"));
+    }
+
+    @Test
+    void aTokenWithoutAKeyIdIsTriedWithEachKeyAndUnknownKeyTypesAreSkipped() throws JoseException {
+        provider = () -> keySet(providerKey, nextKey).replace("[", "[{\"kty\":\"AKP\",\"pub\":\"AA\"},");
+        await().until(() -> !providerKeys.all().isEmpty());
+
+        assertThat(outcome(sign(ofPerson(""), nextKey, jws -> jws.setKeyIdHeaderValue(null))))
+                .isEqualTo("user:ana@example.com");
+    }
+
+    @Test
+    void aNewKeyWorksAtOnceAndTheTokensOfARemovedKeyEnd() throws JoseException {
+        Identity before = (Identity) verify(sign(ofPerson(""), providerKey));
+        assertThat(before.isStillValid().test(0)).isTrue();
+        nowMs.addAndGet(SigningKeys.RETRY_MS);
+
+        provider = () -> keySet(nextKey);
+
+        assertThat(outcome(sign(ofPerson(""), nextKey))).isEqualTo("user:ana@example.com");
+        assertThat(before.isStillValid().test(0)).isFalse();
+    }
+
+    @Test
+    void unknownKeysCauseAtMostOneFetchInTenSeconds() throws JoseException {
+        for (int i = 0; i < 10; i++) {
+            assertThat(outcome(sign(ofPerson(""), nextKey))).isEqualTo("INVALID");
+        }
+
+        assertThat(fetches).as("the first fetch, and one on demand").hasValue(2);
+    }
+
+    @Test
+    void knownKeysSurviveAnOutageAndARestartAndTheFetchRecoversByItself() throws JoseException {
+        String known = sign(ofPerson(""), providerKey);
+        assertThat(outcome(known)).startsWith("user:");
+        providerKeys.refresh().join();
+        provider = () -> {
+            throw new IOException("connection refused");
+        };
+
+        stop();
+        start();
+
+        assertThat(outcome(known)).startsWith("user:");
+        assertThat(outcome(sign(ofPerson(""), nextKey))).isEqualTo(Reason.UNAVAILABLE.name());
+        assertThat(verifier.warnings()).singleElement().asString().startsWith("login_keys_outdated: ");
+        provider = () -> keySet(providerKey, nextKey);
+        nowMs.addAndGet(SigningKeys.RETRY_MS);
+        await().until(() -> verifier.warnings().isEmpty());
+        assertThat(outcome(sign(ofPerson(""), nextKey))).startsWith("user:");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"<html>Bad gateway</html>", "{\"keys\":[]}", "{\"keys\":7}"})
+    void aBadResponseDoesNotReplaceTheKeys(String response) throws JoseException {
+        String known = sign(ofPerson(""), providerKey);
+        assertThat(outcome(known)).startsWith("user:");
+        providerKeys.refresh().join();
+        provider = () -> response;
+        nowMs.addAndGet(SigningKeys.RETRY_MS);
+
+        providerKeys.refresh().join();
+
+        assertThat(verifier.warnings()).hasSize(1);
+        assertThat(outcome(known)).startsWith("user:");
+    }
+
+    @Test
+    void aProviderThatHangsDoesNotDelayPods() throws JoseException {
+        await().until(() -> !providerKeys.all().isEmpty());
+        CountDownLatch never = new CountDownLatch(1);
+        provider = () -> {
+            never.await();
+            return "";
+        };
+        var waiting = verifier.verify(sign(ofPerson(""), nextKey));
+
+        assertThat(outcome(sign(ofPod(""), clusterKey))).isEqualTo("serviceaccount:shop/api");
+        assertThat(outcome(sign(ofPerson(""), providerKey))).startsWith("user:");
+        assertThat(waiting.isDone() && waiting.join() instanceof Identity).isFalse();
+    }
+}

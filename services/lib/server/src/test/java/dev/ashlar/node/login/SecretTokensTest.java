@@ -1,0 +1,134 @@
+package dev.ashlar.node.login;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import dev.ashlar.access.login.Verdict;
+import dev.ashlar.access.login.Verdict.Identity;
+import dev.ashlar.access.login.Verdict.Refusal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+class SecretTokensTest {
+    private static final String TOKEN = "eyJ.of-a.secret";
+    private static final String USER = "system:serviceaccount:shop:etcd";
+    private static final String NAME = "serviceaccount-secret:shop/etcd";
+    private static final SecretTokens.Reviewer DOWN = _ -> {
+        throw new IOException("503");
+    };
+
+    @TempDir
+    private Path saved;
+
+    private final AtomicLong nowMs = new AtomicLong(1_000_000);
+    private final AtomicInteger reviews = new AtomicInteger();
+    private final Set<String> lines = ConcurrentHashMap.newKeySet();
+    private volatile SecretTokens.Reviewer apiServer = _ -> Optional.of(USER);
+    private SecretTokens tokens;
+
+    @BeforeEach
+    void start() {
+        lines.add(NAME);
+        SecretTokens.Reviewer counted = token -> {
+            reviews.incrementAndGet();
+            return apiServer.userOf(token);
+        };
+        tokens = new SecretTokens(counted, lines::contains, new SavedState(Optional.of(saved)), nowMs::get);
+    }
+
+    @AfterEach
+    void stop() {
+        tokens.close();
+    }
+
+    private Verdict verify(String token, String claimedUser) {
+        return tokens.verify(token, claimedUser).orTimeout(30, TimeUnit.SECONDS).join();
+    }
+
+    private String outcome(String token, String claimedUser) {
+        return switch (verify(token, claimedUser)) {
+            case Identity identity -> identity.name();
+            case Refusal refusal -> refusal.reason().name();
+        };
+    }
+
+    @Test
+    void aTokenWhoseNameHasNoLineIsNotSentToTheApiServer() {
+        assertThat(outcome(TOKEN, "system:serviceaccount:shop:other")).isEqualTo("FORBIDDEN");
+
+        assertThat(reviews).hasValue(0);
+    }
+
+    @Test
+    void onlyTheNameInTheResponseCounts() {
+        apiServer = _ -> Optional.of("system:serviceaccount:other:default");
+        assertThat(outcome(TOKEN, USER)).isEqualTo("serviceaccount-secret:other/default");
+
+        apiServer = _ -> Optional.of("system:anonymous");
+        assertThat(outcome("eyJ.an.other", USER)).isEqualTo("INVALID");
+    }
+
+    @Test
+    void onlyA401RevokesAToken() {
+        Identity identity = (Identity) verify(TOKEN, USER);
+
+        apiServer = DOWN;
+        await().until(() -> {
+            nowMs.addAndGet(SecretTokens.REVIEW_EVERY_MS);
+            assertThat(identity.isStillValid().test(0)).isTrue();
+            return reviews.get() >= 3;
+        });
+        apiServer = _ -> Optional.empty();
+
+        await().until(() -> {
+            nowMs.addAndGet(SecretTokens.REVIEW_EVERY_MS);
+            return !identity.isStillValid().test(0);
+        });
+        assertThat(outcome(TOKEN, USER)).isEqualTo("INVALID");
+        apiServer = DOWN;
+        stop();
+        start();
+        assertThat(outcome(TOKEN, USER)).isEqualTo("UNAVAILABLE");
+    }
+
+    @Test
+    void reviewsEndWhenATokenIsUnusedOrHasLostItsLine() {
+        Identity identity = (Identity) verify(TOKEN, USER);
+        assertThat(identity.isStillValid().test(0)).isTrue();
+        nowMs.addAndGet(SecretTokens.REVIEW_EVERY_MS);
+
+        assertThat(identity.isStillValid().test(SecretTokens.IDLE_MS)).isFalse();
+        lines.clear();
+        assertThat(identity.isStillValid().test(0)).isFalse();
+        assertThat(reviews).hasValue(1);
+    }
+
+    @Test
+    void aKnownTokenWorksAfterARestartWhileTheApiServerHangs() throws IOException {
+        assertThat(outcome(TOKEN, USER)).isEqualTo(NAME);
+        apiServer = _ -> {
+            new CountDownLatch(1).await();
+            return Optional.empty();
+        };
+
+        stop();
+        start();
+
+        assertThat(outcome(TOKEN, USER)).isEqualTo(NAME);
+        assertThat(Files.readString(saved.resolve("reviewed"))).contains(NAME).doesNotContain("of-a");
+    }
+}
