@@ -115,7 +115,8 @@ class JwtVerifierTest {
     }
 
     private static String ofPerson(String changes) throws JoseException {
-        return claims("{'iss':'https://provider','aud':'cli','email':'ana@example.com','email_verified':true}", changes);
+        return claims(
+                "{'iss':'https://provider','aud':'cli','email':'ana@example.com','email_verified':true}", changes);
     }
 
     private static String sign(String claims, PublicJsonWebKey key) throws JoseException {

@@ -58,7 +58,8 @@ final class Issuers implements AutoCloseable {
     /** Makes a process use both issuers. */
     void configure(Map<String, String> environment) {
         environment.put("KUBERNETES_SERVICE_HOST", "127.0.0.1");
-        environment.put("KUBERNETES_SERVICE_PORT", Integer.toString(server.getAddress().getPort()));
+        environment.put(
+                "KUBERNETES_SERVICE_PORT", Integer.toString(server.getAddress().getPort()));
         environment.put("KUBERNETES_SERVICE_ACCOUNT_DIR", directory.toString());
         environment.put("ASHLAR_OIDC_ISSUER", provider());
         environment.put("ASHLAR_OIDC_AUDIENCE", "dashboard,cli");
@@ -102,7 +103,8 @@ final class Issuers implements AutoCloseable {
     }
 
     private String sign(String claims) {
-        String signed = base64("{\"alg\":\"RS256\",\"kid\":\"one\"}".getBytes(UTF_8)) + "." + base64(claims.getBytes(UTF_8));
+        String signed =
+                base64("{\"alg\":\"RS256\",\"kid\":\"one\"}".getBytes(UTF_8)) + "." + base64(claims.getBytes(UTF_8));
         try {
             Signature signature = Signature.getInstance("SHA256withRSA");
             signature.initSign(key.getPrivate());
@@ -130,7 +132,10 @@ final class Issuers implements AutoCloseable {
         switch (isDown ? "down" : exchange.getRequestURI().getPath()) {
             case "down" -> send(exchange, 503, "{}");
             case "/openid/v1/jwks" ->
-                send(exchange, exchange.getRequestHeaders().getFirst("Accept").contains("jwk-set") ? 200 : 406, keySet());
+                send(
+                        exchange,
+                        exchange.getRequestHeaders().getFirst("Accept").contains("jwk-set") ? 200 : 406,
+                        keySet());
             case "/apis/authentication.k8s.io/v1/selfsubjectreviews" ->
                 send(
                         exchange,

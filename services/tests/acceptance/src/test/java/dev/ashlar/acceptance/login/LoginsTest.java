@@ -119,8 +119,10 @@ class LoginsTest {
 
         assertThat(send(store, "GET", CART, token, "").body()).isEqualTo(large);
         assertThat(send(store, "GET", "/v1/kv/other", token, "").statusCode()).isEqualTo(403);
-        assertThat(send(store, "GET", "/internal/v1/any", token, "").statusCode()).isEqualTo(403);
-        assertThat(send(coordinator, "POST", "/v1/finalize", token, "").statusCode()).isEqualTo(403);
+        assertThat(send(store, "GET", "/internal/v1/any", token, "").statusCode())
+                .isEqualTo(403);
+        assertThat(send(coordinator, "POST", "/v1/finalize", token, "").statusCode())
+                .isEqualTo(403);
         assertThat(etcdPut(pod()).statusCode()).isEqualTo(200);
         assertThat(etcdctl(pod(), "put", "shop/b", "1")).isEqualTo("OK\n");
         assertThat(etcdctl(pod(), "put", "other", "1")).contains("permission denied");
@@ -137,7 +139,8 @@ class LoginsTest {
 
     @Test
     void aValidTokenWithoutALineMayDoNothing() {
-        for (String token : List.of(issuers.ofPod("shop/other", "ashlar", 600), issuers.ofPerson("a@example.com", ""))) {
+        for (String token :
+                List.of(issuers.ofPod("shop/other", "ashlar", 600), issuers.ofPerson("a@example.com", ""))) {
             for (String path : List.of("/v1/cluster", "/v1/keyspaces", "/v1/kv?prefix=", CART, "/v1/history?key=a")) {
                 for (ServerProcess process : List.of(store, coordinator)) {
                     HttpResponse<String> response = send(process, "GET", path, token, "");
@@ -145,7 +148,8 @@ class LoginsTest {
                     assertThat(response.body()).contains("has no line in the file access");
                 }
             }
-            assertThat(send(coordinator, "GET", "/v1/events", token, "").statusCode()).isEqualTo(403);
+            assertThat(send(coordinator, "GET", "/v1/events", token, "").statusCode())
+                    .isEqualTo(403);
             assertThat(send(coordinator, "GET", "/", token, "").statusCode()).isEqualTo(200);
             assertThat(etcdPut(token).statusCode()).isEqualTo(403);
             assertThat(etcdctl(token, "member", "list")).contains("permission denied");
@@ -182,7 +186,8 @@ class LoginsTest {
 
     @Test
     void aPersonWithManyGroupsWritesThroughTheDashboardButAForeignPageCannot() {
-        String groups = IntStream.range(0, 135).mapToObj("\"%036d\","::formatted).collect(Collectors.joining());
+        String groups =
+                IntStream.range(0, 135).mapToObj("\"%036d\","::formatted).collect(Collectors.joining());
         String token = issuers.ofPerson("ana@example.com", groups + "\"team-a\"");
         assertThat(token.length()).isBetween(7_000, 8_192);
 
@@ -192,8 +197,11 @@ class LoginsTest {
         assertThat(etcdctl(token, "get", "team/a")).isEqualTo("team/a\n1\n");
 
         String[] foreign = {"Sec-Fetch-Site", "cross-site", "Origin", "https://other.example"};
-        assertThat(send(coordinator, "PUT", "/v1/kv/team/a", token, "2", foreign).statusCode()).isEqualTo(403);
-        assertThat(send(store, "PUT", "/v1/kv/team/a", token, "2", foreign).statusCode()).isEqualTo(403);
+        assertThat(send(coordinator, "PUT", "/v1/kv/team/a", token, "2", foreign)
+                        .statusCode())
+                .isEqualTo(403);
+        assertThat(send(store, "PUT", "/v1/kv/team/a", token, "2", foreign).statusCode())
+                .isEqualTo(403);
         assertThat(send(request(store.etcdPort(), "POST", "/v3/kv/put", token, "{\"key\":\"dGVhbS9h\"}", foreign))
                         .body())
                 .contains("another origin");
@@ -204,21 +212,25 @@ class LoginsTest {
         commit(ACCESS + "serviceaccount:shop/leaving read\n");
         String leaving = issuers.ofPod("shop/leaving", "ashlar", 600);
         for (ServerProcess process : List.of(store, coordinator)) {
-            cluster.await("the line", () -> send(process, "GET", "/v1/cluster", leaving, "").statusCode() == 200);
+            cluster.await(
+                    "the line",
+                    () -> send(process, "GET", "/v1/cluster", leaving, "").statusCode() == 200);
         }
         List<CompletableFuture<String>> reverted = openStreams(leaving);
         List<CompletableFuture<String>> expired = openStreams(issuers.ofPod("shop/api", "ashlar", 10));
 
         commit(ACCESS);
 
-        assertThat(ends(reverted)).satisfiesExactly(
-                http -> assertThat(http).contains("forbidden"),
-                etcd -> assertThat(etcd).contains("permission denied"),
-                events -> assertThat(events).isEqualTo("closed"));
-        assertThat(ends(expired)).satisfiesExactly(
-                http -> assertThat(http).contains("unauthenticated"),
-                etcd -> assertThat(etcd).contains("invalid auth token"),
-                events -> assertThat(events).isEqualTo("closed"));
+        assertThat(ends(reverted))
+                .satisfiesExactly(
+                        http -> assertThat(http).contains("forbidden"),
+                        etcd -> assertThat(etcd).contains("permission denied"),
+                        events -> assertThat(events).isEqualTo("closed"));
+        assertThat(ends(expired))
+                .satisfiesExactly(
+                        http -> assertThat(http).contains("unauthenticated"),
+                        etcd -> assertThat(etcd).contains("invalid auth token"),
+                        events -> assertThat(events).isEqualTo("closed"));
     }
 
     /** Opens a watch in each API, and the coordinator's events. Each result is the last message of its stream. */
@@ -243,7 +255,8 @@ class LoginsTest {
 
     private static List<String> ends(List<CompletableFuture<String>> streams) {
         return streams.stream()
-                .map(stream -> stream.orTimeout(LocalCluster.WAIT_MAX.toSeconds(), TimeUnit.SECONDS).join())
+                .map(stream -> stream.orTimeout(LocalCluster.WAIT_MAX.toSeconds(), TimeUnit.SECONDS)
+                        .join())
                 .toList();
     }
 
@@ -266,7 +279,9 @@ class LoginsTest {
         issuers.deleteSecret(deleted);
         assertThat(etcdctl(known, "put", "shop/c", "1")).isEqualTo("OK\n");
         assertThat(etcdPut(deleted).statusCode()).isEqualTo(401);
-        assertThat(etcdPut(issuers.ofSecret("shop/api")).statusCode()).as("a line of the other kind").isEqualTo(403);
+        assertThat(etcdPut(issuers.ofSecret("shop/api")).statusCode())
+                .as("a line of the other kind")
+                .isEqualTo(403);
 
         issuers.setDown(true);
         try {
@@ -277,7 +292,8 @@ class LoginsTest {
 
             assertThat(etcdctl(known, "put", "shop/c", "2")).isEqualTo("OK\n");
             assertThat(etcdPut(pod()).statusCode()).isEqualTo(200);
-            assertThat(send(store, "GET", "/v1/cluster", issuers.ofPerson("b@example.com", "\"team-a\""), "").statusCode())
+            assertThat(send(store, "GET", "/v1/cluster", issuers.ofPerson("b@example.com", "\"team-a\""), "")
+                            .statusCode())
                     .isEqualTo(200);
             String unknown = issuers.ofSecret("shop/etcd");
             assertThat(etcdPut(unknown).statusCode()).isEqualTo(503);
@@ -294,14 +310,17 @@ class LoginsTest {
     void aFloodOfInvalidTokensIsRefusedCheaplyAndFailsNoClientThatHasLoggedIn() {
         ServerProcess flooded = cluster.stores().getLast();
         String token = pod();
-        assertThat(send(flooded, "PUT", "/v1/kv/shop/flood", token, "1").statusCode()).isEqualTo(201);
+        assertThat(send(flooded, "PUT", "/v1/kv/shop/flood", token, "1").statusCode())
+                .isEqualTo(201);
         long term = cluster.metric(List.of(flooded), "ashlar_shard_term");
         List<CompletableFuture<List<Integer>>> flood = IntStream.range(0, 8)
                 .mapToObj(thread -> CompletableFuture.supplyAsync(
                         () -> IntStream.range(0, 150)
                                 .mapToObj(i -> token.substring(0, token.length() - 8) + "%04d%04d".formatted(thread, i))
                                 .map(forged -> send(request(
-                                                thread % 2 == 0 ? flooded.etcdPort() : flooded.ports().http(),
+                                                thread % 2 == 0
+                                                        ? flooded.etcdPort()
+                                                        : flooded.ports().http(),
                                                 "POST",
                                                 thread % 2 == 0 ? "/v3/kv/put" : "/v1/txn",
                                                 forged,
@@ -312,11 +331,14 @@ class LoginsTest {
                 .toList();
 
         do {
-            assertThat(send(flooded, "PUT", "/v1/kv/shop/flood", token, "2").statusCode()).isEqualTo(200);
+            assertThat(send(flooded, "PUT", "/v1/kv/shop/flood", token, "2").statusCode())
+                    .isEqualTo(200);
         } while (!flood.stream().allMatch(CompletableFuture::isDone));
 
         assertThat(flood.stream().flatMap(statuses -> statuses.join().stream())).containsOnly(401, 429);
-        assertThat(cluster.metric(List.of(flooded), "ashlar_shard_term")).isPositive().isEqualTo(term);
+        assertThat(cluster.metric(List.of(flooded), "ashlar_shard_term"))
+                .isPositive()
+                .isEqualTo(term);
     }
 
     private String root() {
@@ -352,7 +374,8 @@ class LoginsTest {
                 "--user=any:" + password));
         command.addAll(List.of(arguments));
         try {
-            Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+            Process process =
+                    new ProcessBuilder(command).redirectErrorStream(true).start();
             return new String(process.getInputStream().readAllBytes(), UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
