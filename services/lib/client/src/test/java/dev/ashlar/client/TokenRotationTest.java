@@ -2,16 +2,23 @@ package dev.ashlar.client;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.Call;
+import dev.ashlar.client.http.Connection;
+import dev.ashlar.client.http.TokenFile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -46,6 +53,50 @@ class TokenRotationTest {
         store.refuses(401, "unauthenticated").beforeEachResponse(() -> write("new"));
         try (AshlarClient client = builder("old").build()) {
             assertThatThrownBy(() -> client.put("k", "v")).hasMessageStartingWith("unauthenticated");
+        }
+
+        assertThat(tokens()).containsExactly("Bearer old", "Bearer new");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLongestTokenIsSentWhole(boolean brief) {
+        store.answers(200, "v");
+        String token = "x".repeat(8_192);
+        try (AshlarClient client = builder(token).brief(brief).build()) {
+            client.get("k");
+        }
+
+        assertThat(tokens()).containsExactly("Bearer " + token);
+    }
+
+    @Test
+    void aLockOutlivesItsFirstToken() {
+        store.answers(200, "{\"fencing_token\":7}")
+                .refuses(401, "unauthenticated")
+                .answers(200, "{\"fencing_token\":7}");
+        try (AshlarClient client = builder("old").build()) {
+            HeldLock lock = client.lock("l", "me", LONG, Duration.ZERO).orElseThrow();
+            store.beforeEachResponse(() -> write("new"));
+
+            assertThat(lock.renew()).isTrue();
+        }
+
+        assertThat(tokens()).startsWith("Bearer old", "Bearer old", "Bearer new");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDownloadOrACallToOneServerIsRepeatedWithTheNewToken(boolean download) throws Exception {
+        store.refuses(401, "unauthenticated").answers(200, "v").beforeEachResponse(() -> write("new"));
+        URI url = URI.create(store.url());
+        Connection connection = new Connection(List.of(url), Optional.empty(), Optional.empty(), LONG);
+        try (ApiClient client = ApiClient.patient(connection.with(TokenFile.open(write("old"))))) {
+            byte[] body = download
+                    ? client.stream("/v1/backup").readAllBytes()
+                    : client.once(url, Call.get("/v1/keyspaces")).body();
+
+            assertThat(body).asString().isEqualTo("v");
         }
 
         assertThat(tokens()).containsExactly("Bearer old", "Bearer new");

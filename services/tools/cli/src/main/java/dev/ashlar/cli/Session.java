@@ -47,6 +47,9 @@ public final class Session {
      */
     private Context context;
 
+    /** Null until a token command has run. All clients of the invocation share its token. */
+    private TokenCommand tokenCommand;
+
     /** Reads the global options. If {@code usesKeyspace} is false, passing {@code --keyspace} is a usage error. */
     Session(Terminal terminal, Given given, boolean usesKeyspace) {
         if (given.has("--keyspace") && !usesKeyspace) {
@@ -103,6 +106,10 @@ public final class Session {
                         "Bearer token. Default: ASHLAR_TOKEN (better: other users see the arguments of a process).")
                 .option("--token-file", "FILE", "File with the bearer token. Default: ASHLAR_TOKEN_FILE.")
                 .option(
+                        "--token-command",
+                        "COMMAND",
+                        "Shell command that prints the bearer token, or an ExecCredential as for kubectl. Default: ASHLAR_TOKEN_COMMAND.")
+                .option(
                         "--cacert",
                         "FILE",
                         "CA certificate (PEM) to trust for https. Default: ASHLAR_CA_FILE, or the system's CAs.")
@@ -142,6 +149,10 @@ public final class Session {
 
     /** Returns the bearer token for API requests, or an empty string if none is configured. */
     public String secret() {
+        Optional<TokenCommand> command = tokenCommand();
+        if (command.isPresent()) {
+            return command.get().current();
+        }
         String file = tokenFile();
         if (file.isEmpty()) {
             return given.has("--token") ? given.text("--token") : terminal.variable("ASHLAR_TOKEN", "");
@@ -166,6 +177,34 @@ public final class Session {
         return file.isEmpty() && terminal.variable("ASHLAR_TOKEN", "").isEmpty()
                 ? terminal.variable("ASHLAR_TOKEN_FILE", "")
                 : file;
+    }
+
+    /**
+     * Returns the token command, which has run, unless another source of tokens overrides it. Options go before the
+     * context, and the context before variables. Among equals the command comes last.
+     */
+    private synchronized Optional<TokenCommand> tokenCommand() {
+        if (tokenCommand == null && !given.has("--token") && !given.has("--token-file")) {
+            String command = given.text(
+                    "--token-command",
+                    context().tokenFile().isEmpty() ? context().tokenCommand() : "");
+            if (command.isEmpty()
+                    && !given.has("--token-command")
+                    && tokenFile().isEmpty()
+                    && terminal.variable("ASHLAR_TOKEN", "").isEmpty()) {
+                command = terminal.variable("ASHLAR_TOKEN_COMMAND", "");
+            }
+            if (!command.isEmpty()) {
+                tokenCommand = new TokenCommand(command, timeoutMs(TokenCommand.TIMEOUT_MS), terminal.err());
+            }
+        }
+        return Optional.ofNullable(tokenCommand);
+    }
+
+    /** Whether the user has selected a cluster, in place of the one that {@code ashlar dev} starts. */
+    boolean namesCluster() {
+        return !setting("--endpoint", context == null ? "" : context.endpoint(), "ASHLAR_ENDPOINT", "")
+                .isEmpty();
     }
 
     /** Creates a Java client for the stores. It skips leader discovery, which does not pay off for a single call. */
@@ -321,6 +360,10 @@ public final class Session {
                 trust(),
                 Duration.ofMillis(timeoutMs),
                 keyspace);
+        Optional<TokenCommand> command = tokenCommand();
+        if (command.isPresent()) {
+            return fixed.with(command.get());
+        }
         String file = tokenFile();
         return token.isEmpty() || file.isEmpty() ? fixed : fixed.with(new TokenFile(Path.of(file), token));
     }

@@ -46,7 +46,7 @@ public class LocalProcess implements AutoCloseable {
         }
         ProcessBuilder builder = new ProcessBuilder(command);
         // The user's token and endpoint are client settings, which the servers must not inherit.
-        builder.environment().keySet().removeIf(key -> key.equals("ASHLAR_TOKEN") || key.equals("ASHLAR_ENDPOINT"));
+        builder.environment().keySet().removeAll(List.of("ASHLAR_TOKEN", "ASHLAR_TOKEN_COMMAND", "ASHLAR_ENDPOINT"));
         builder.environment().putAll(environment);
         builder.redirectErrorStream(true);
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));

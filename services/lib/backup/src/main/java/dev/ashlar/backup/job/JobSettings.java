@@ -19,6 +19,8 @@ import dev.ashlar.client.http.Connection;
 import dev.ashlar.client.http.Endpoints;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Tls;
+import dev.ashlar.client.http.TokenFile;
+import dev.ashlar.client.http.TokenSource;
 import dev.ashlar.common.cluster.ClusterHeader;
 import dev.ashlar.common.cluster.SeedState;
 import dev.ashlar.common.error.ApiException;
@@ -79,9 +81,11 @@ record JobSettings(Map<String, String> environment) {
     Connection connection() throws IOException {
         Optional<String> token = text("ASHLAR_TOKEN");
         Optional<String> tokenFile = text("ASHLAR_TOKEN_FILE");
+        Optional<TokenSource> source = Optional.empty();
         if (token.isEmpty() && tokenFile.isPresent()) {
             try {
-                token = Optional.of(Files.readString(Path.of(tokenFile.get())).strip());
+                Path file = Path.of(tokenFile.get());
+                source = Optional.of(new TokenFile(file, Files.readString(file).strip()));
             } catch (IOException unreadable) {
                 throw new InvalidException("ASHLAR_TOKEN_FILE cannot be read: " + unreadable);
             }
@@ -90,7 +94,9 @@ record JobSettings(Map<String, String> environment) {
                 Endpoints.parse(text("ASHLAR_STORE_URL").orElse("http://store:8080")),
                 token,
                 text("ASHLAR_CA_FILE").map(Tls::trusting),
-                timeout());
+                timeout(),
+                Optional.empty(),
+                source);
     }
 
     /** How long each request is retried while the cluster is unavailable. */

@@ -118,9 +118,13 @@ public final class ApiClient implements AutoCloseable {
                 : send(call, route);
     }
 
-    /** Sends a call to one server, without retries. */
+    /** Sends a call to one server. The only retry is that with a new token, after a refusal of the old one. */
     public Answer once(URI endpoint, Call call) throws IOException, InterruptedException {
-        return transport.send(endpoint, withCommonHeaders(call), connection.timeout());
+        Optional<String> token = connection.bearer();
+        Answer answer = transport.send(endpoint, withCommonHeaders(call), connection.timeout());
+        return answer.status() == 401 && connection.hasReplaced(token)
+                ? transport.send(endpoint, withCommonHeaders(call), connection.timeout())
+                : answer;
     }
 
     /**
@@ -130,8 +134,14 @@ public final class ApiClient implements AutoCloseable {
      */
     public HttpResponse<InputStream> open(URI endpoint, Call call, Duration timeout)
             throws IOException, InterruptedException {
-        return (transport instanceof Transport.Pooled own ? own : pooled(connection))
-                .open(endpoint, withCommonHeaders(call), timeout);
+        Transport.Pooled http = transport instanceof Transport.Pooled own ? own : pooled(connection);
+        Optional<String> token = connection.bearer();
+        HttpResponse<InputStream> response = http.open(endpoint, withCommonHeaders(call), timeout);
+        if (response.statusCode() != 401 || !connection.hasReplaced(token)) {
+            return response;
+        }
+        response.body().close();
+        return http.open(endpoint, withCommonHeaders(call), timeout);
     }
 
     /**

@@ -27,7 +27,7 @@ import dev.ashlar.client.error.UnreachableException;
  *       round begins just before the timeout, which would cut off a write and needlessly make its outcome unknown. The
  *       call of an {@linkplain ApiClient#impatient impatient} client ends after the first round in which no server
  *       could be reached. Every call ends when its client is closed.
- *   <li>A request whose token is refused is sent again if the token file has a new one.
+ *   <li>A request whose token is refused is sent again if the {@link TokenSource} has a new one.
  *   <li>Any other response is final, with one exception (promise S4 in docs/architecture.md): a write may have been
  *       applied if one of its attempts lost its connection or had an unknown outcome. Then only a response that also
  *       holds for that attempt ({@link Verdict#DECIDED}) settles the outcome. Without such a response the outcome is
@@ -46,11 +46,11 @@ final class Attempts {
     private final CountDownLatch closed;
     private final Call call;
     private final Route route;
-    private final long deadlineNanos;
     private final long lastTryMs;
     private final Failures failures = new Failures();
     private Optional<Answer> later = Optional.empty();
     private Optional<String> unknown = Optional.empty();
+    private long deadlineNanos;
     private boolean arrived;
     private boolean timedOut;
 
@@ -117,7 +117,7 @@ final class Attempts {
                         transport.send(endpoint, call, Duration.ofMillis(Math.max(1, Math.min(limitMs, attemptMs))));
                 arrived = true;
                 route.answered(endpoint, answer);
-                if (answer.status() == 401 && connection.hasReplaced(token)) {
+                if (answer.status() == 401 && awaitNewToken(token)) {
                     later = Optional.of(answer);
                     round.addFirst(endpoint);
                     continue;
@@ -149,6 +149,14 @@ final class Attempts {
             }
         }
         return Optional.empty();
+    }
+
+    /** Whether there is a new token. The wait does not count against the timeout, since a person may have to log in. */
+    private boolean awaitNewToken(Optional<String> refused) {
+        long beganNanos = System.nanoTime();
+        boolean replaced = connection.hasReplaced(refused);
+        deadlineNanos += System.nanoTime() - beganNanos;
+        return replaced;
     }
 
     private void log(URI endpoint, String reason) {

@@ -20,7 +20,7 @@ import dev.ashlar.common.error.ErrorCode;
  * @param trust the CAs to trust for https; empty for those of the system
  * @param timeout how long to try in all, for one call
  * @param keyspace keyspace of all calls for keys; empty for the keys of {@code /v1/kv}
- * @param tokenFile takes precedence over {@code token}
+ * @param tokenSource takes precedence over {@code token}
  */
 public record Connection(
         List<URI> endpoints,
@@ -28,7 +28,7 @@ public record Connection(
         Optional<SSLContext> trust,
         Duration timeout,
         Optional<String> keyspace,
-        Optional<TokenFile> tokenFile) {
+        Optional<TokenSource> tokenSource) {
     /** The keyspace that every cluster has. */
     public static final String DEFAULT_KEYSPACE = "default";
 
@@ -64,23 +64,23 @@ public record Connection(
 
     /** The same connection for the keys of a keyspace. */
     public Connection in(String name) {
-        return new Connection(endpoints, token, trust, timeout, Optional.of(name), tokenFile);
+        return new Connection(endpoints, token, trust, timeout, Optional.of(name), tokenSource);
     }
 
-    /** The same connection with the token of a file. */
-    public Connection with(TokenFile file) {
-        return new Connection(endpoints, token, trust, timeout, keyspace, Optional.of(file));
+    /** The same connection with a token that can change. */
+    public Connection with(TokenSource source) {
+        return new Connection(endpoints, token, trust, timeout, keyspace, Optional.of(source));
     }
 
     /** The token to send now. */
     Optional<String> bearer() {
-        return tokenFile.isPresent() ? Optional.of(tokenFile.get().current()) : token;
+        return tokenSource.isPresent() ? Optional.of(tokenSource.get().current()) : token;
     }
 
-    /** Whether the token file now has another token than one that a server has refused. */
+    /** Whether the token source now has another token than one that a server has refused. */
     boolean hasReplaced(Optional<String> refused) {
-        return tokenFile.isPresent()
-                && !refused.equals(Optional.of(tokenFile.get().reread()));
+        return tokenSource.isPresent()
+                && !refused.equals(Optional.of(tokenSource.get().after(refused.orElse(""))));
     }
 
     /**

@@ -28,7 +28,7 @@ import dev.ashlar.client.error.UnreachableException;
  *   <li>The stream fails when no endpoint can be reached for the length of the timeout. Each endpoint gets its share of
  *       that time.
  *   <li>The statuses 429 and 502 to 504 count as unreachable. Any other error ends the stream: the cursor is too old,
- *       the request is wrong, or the token is refused and the token file has no new one.
+ *       the request is wrong, or the token is refused and the {@link TokenSource} has no new one.
  * </ol>
  *
  * <p>One thread reads; any thread may {@link #close}.
@@ -118,7 +118,7 @@ public final class EventStream implements AutoCloseable {
         String code = problem.path("code").asText();
         boolean resumable =
                 switch (code) {
-                    case "too_many_requests", "no_leader", "draining" -> true;
+                    case "too_many_requests", "no_leader", "draining", "login_unavailable" -> true;
                     case "unauthenticated" -> connection.hasReplaced(sentToken);
                     default -> false;
                 };
@@ -173,7 +173,10 @@ public final class EventStream implements AutoCloseable {
                 }
                 Answer answer = new Answer(
                         endpoint, response.statusCode(), response.headers(), body.readNBytes(ERROR_BYTES_MAX));
+                long refusedNanos = System.nanoTime();
                 boolean hasNewToken = answer.status() == 401 && connection.hasReplaced(sentToken);
+                // A person may have had to log in, which does not count against the timeout.
+                aloneNanos += System.nanoTime() - refusedNanos;
                 if (!RETRIED.contains(answer.status()) && !hasNewToken) {
                     throw Problem.of(answer);
                 }

@@ -11,10 +11,10 @@ import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
- * A bearer token in a file that may be replaced, such as a mounted Secret. While the file is missing or has no token,
+ * A bearer token in a file that may be replaced, such as a projected token or a mounted Secret. While the file is missing or has no token,
  * the last token stays in use. Thread-safe.
  */
-public final class TokenFile {
+public final class TokenFile implements TokenSource {
     private static final long REREAD_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int BYTES_MAX = 16 << 10;
 
@@ -39,11 +39,17 @@ public final class TokenFile {
     }
 
     /** The token that the file had at most a second ago. */
-    String current() {
+    @Override
+    public String current() {
         return System.nanoTime() - readNanos < REREAD_NANOS ? token : reread();
     }
 
-    synchronized String reread() {
+    @Override
+    public String after(String refused) {
+        return reread();
+    }
+
+    private synchronized String reread() {
         readNanos = System.nanoTime();
         try {
             // A pipe can be read only once.

@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.util.Base64;
 import java.util.List;
 
+import dev.ashlar.cli.CallerLocale;
 import dev.ashlar.client.http.EventStream;
 import dev.ashlar.client.http.JsonValue;
 

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
+import dev.ashlar.cli.CallerLocale;
 import dev.ashlar.client.HeldLock;
 import dev.ashlar.client.error.AshlarException;
 

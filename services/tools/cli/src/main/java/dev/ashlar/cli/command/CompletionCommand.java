@@ -44,7 +44,7 @@ public final class CompletionCommand implements Command {
               -e|--endpoint|-k|--keyspace|--context|--token-file|--cacert)
                 case "$i" in "~/"*) i="$HOME/${i#??}" ;; esac
                 cluster="$cluster $last $i" ;;
-              -o|--output|--token|--timeout) ;;
+              -o|--output|--token|--token-command|--timeout) ;;
               *) case "$i" in @COMMANDS@) [ -n "$command" ] || command="$i" ;; esac ;;
             esac
             last="$i"
@@ -76,7 +76,7 @@ public final class CompletionCommand implements Command {
               # Bash 3.2, which macOS has, does not quote a leading tilde.
               case "$i" in "~"*) i="\\\\$i" ;; esac
               COMPREPLY+=("$i")
-            done < <(ashlar completion --names "$names" --timeout 2 $(printf %s "$cluster") -- "$word" 2>/dev/null)
+            done < <(ashlar completion --names "$names" --timeout 2 $(printf %s "$cluster") -- "$word" </dev/null 2>/dev/null)
             case "${COMPREPLY[*]-}" in */) type compopt >/dev/null 2>&1 && compopt -o nospace 2>/dev/null ;; esac
           else
             COMPREPLY=($(compgen -W "$words" -- "$word"))

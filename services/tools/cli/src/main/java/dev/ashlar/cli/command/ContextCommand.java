@@ -24,7 +24,7 @@ public final class ContextCommand implements Command {
                         "The cluster is the first of these: --endpoint, --context, ASHLAR_ENDPOINT, ASHLAR_CONTEXT, the context selected with this command.")
                 .optional(
                         "NAME",
-                        "Select this context. With --endpoint, it is saved first; with only --token-file, --cacert or --coordinator, it is updated.")
+                        "Select this context. With --endpoint, it is saved first; with only --token-file, --token-command, --cacert or --coordinator, it is updated.")
                 .option(
                         "--coordinator",
                         "URL[,URL...]",
@@ -32,6 +32,7 @@ public final class ContextCommand implements Command {
                 .flag("--remove", "Forget NAME.")
                 .examples(
                         "  ashlar context prod -e https://ashlar.example:8080 --token-file ~/.ashlar-prod",
+                        "  ashlar context prod --token-command 'kubelogin get-token ...'",
                         "  ashlar context                               list them; * marks the selected one",
                         "  ashlar context dev",
                         "  ashlar get app/flag --context prod");
@@ -62,12 +63,15 @@ public final class ContextCommand implements Command {
         // With --endpoint, discard the context's saved settings: the new address may belong to a different cluster,
         // which must not receive the old cluster's token.
         Context old = isNew ? Context.NONE : contexts.get(name);
+        // A new source of tokens replaces the saved one, of either kind.
+        Context tokens = common.has("--token-file") || common.has("--token-command") ? Context.NONE : old;
         contexts.put(
                 name,
                 new Context(
                         common.text("--endpoint", old.endpoint()),
                         given.text("--coordinator", old.coordinator()),
-                        absolute(common.text("--token-file", old.tokenFile())),
+                        absolute(common.text("--token-file", tokens.tokenFile())),
+                        common.text("--token-command", tokens.tokenCommand()).strip(),
                         absolute(common.text("--cacert", old.authority()))));
         if (given.has("--remove")) {
             contexts.remove(name);

@@ -6,8 +6,9 @@ package dev.ashlar.cli.context;
  * @param endpoint base URLs of stores
  * @param coordinator base URLs of coordinators; if empty, they are discovered through the stores
  * @param tokenFile file with the bearer token; the token itself is never saved
+ * @param tokenCommand shell command that prints the bearer token
  * @param authority PEM file with the CA to trust for HTTPS
  */
-public record Context(String endpoint, String coordinator, String tokenFile, String authority) {
-    public static final Context NONE = new Context("", "", "", "");
+public record Context(String endpoint, String coordinator, String tokenFile, String tokenCommand, String authority) {
+    public static final Context NONE = new Context("", "", "", "", "");
 }

@@ -139,10 +139,16 @@ public final class Contexts {
         Context old = contexts.get(section);
         Context changed =
                 switch (name) {
-                    case "endpoint" -> new Context(value, old.coordinator(), old.tokenFile(), old.authority());
-                    case "coordinator" -> new Context(old.endpoint(), value, old.tokenFile(), old.authority());
-                    case "token-file" -> new Context(old.endpoint(), old.coordinator(), value, old.authority());
-                    case "cacert" -> new Context(old.endpoint(), old.coordinator(), old.tokenFile(), value);
+                    case "endpoint" ->
+                        new Context(value, old.coordinator(), old.tokenFile(), old.tokenCommand(), old.authority());
+                    case "coordinator" ->
+                        new Context(old.endpoint(), value, old.tokenFile(), old.tokenCommand(), old.authority());
+                    case "token-file" ->
+                        new Context(old.endpoint(), old.coordinator(), value, old.tokenCommand(), old.authority());
+                    case "token-command" ->
+                        new Context(old.endpoint(), old.coordinator(), old.tokenFile(), value, old.authority());
+                    case "cacert" ->
+                        new Context(old.endpoint(), old.coordinator(), old.tokenFile(), old.tokenCommand(), value);
                     default -> null;
                 };
         if (changed != null) {
@@ -162,6 +168,7 @@ public final class Contexts {
             add(lines, "endpoint", context.endpoint());
             add(lines, "coordinator", context.coordinator());
             add(lines, "token-file", context.tokenFile());
+            add(lines, "token-command", context.tokenCommand());
             add(lines, "cacert", context.authority());
         });
         try {
@@ -178,8 +185,14 @@ public final class Contexts {
     }
 
     private static void add(List<String> lines, String name, String value) {
-        if (!value.isEmpty()) {
-            lines.add(name + " = " + (value(value).equals(value) ? value : '"' + value + '"'));
+        if (value.isEmpty()) {
+            return;
         }
+        String text = value(value).equals(value) ? value : '"' + value + '"';
+        if (text.lines().count() > 1 || !value(text).equals(value)) {
+            throw new CliException(
+                    ExitCode.USAGE, "the " + name + " must be one line without a comment; nothing was saved");
+        }
+        lines.add(name + " = " + text);
     }
 }

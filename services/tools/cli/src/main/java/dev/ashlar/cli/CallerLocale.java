@@ -1,4 +1,4 @@
-package dev.ashlar.cli.command;
+package dev.ashlar.cli;
 
 import java.util.Map;
 
@@ -6,10 +6,10 @@ import java.util.Map;
  * Restores the user's locale for child processes. {@code bin/ashlar} overrides {@code LC_ALL} to run this process with
  * UTF-8.
  */
-final class CallerLocale {
+public final class CallerLocale {
     private CallerLocale() {}
 
-    static void restore(Map<String, String> environment) {
+    public static void restore(Map<String, String> environment) {
         String caller = environment.remove("ASHLAR_CALLER_LC_ALL");
         if (caller == null) {
             return;
