@@ -30,14 +30,43 @@ export class Refusal extends Error {
   }
 }
 
-async function refusal(answer) {
+async function refusal(answer, sentToken) {
+  if (answer.type === 'opaqueredirect') {
+    return new Refusal(302, 'a proxy redirected this request, and nothing was changed. Reload the page to log in again. '
+      + 'If only keys with // or a leading / fail, the proxy must keep paths unchanged (proxyRawPath in oauth2-proxy)');
+  }
   const problem = await answer.json().catch(() => ({}));
+  if (answer.status === 401) {
+    const challenge = answer.headers.get('WWW-Authenticate') ?? '';
+    // A login proxy such as oauth2-proxy has refused the request itself.
+    if (!problem.code) {
+      dispatchEvent(new CustomEvent('session', { detail: { expired: true } }));
+      return new Refusal(401, 'your session has expired');
+    }
+    if (sentToken) token.set('');
+    const ofProxy = !sentToken && challenge.includes('invalid_token');
+    const reason = sentToken ? 'The cluster does not accept this token.'
+      : ofProxy ? `The cluster does not accept your login: ${problem.detail}. Reload the page to log in again.` : '';
+    dispatchEvent(new CustomEvent('token-needed', { detail: { reason } }));
+  }
   return new Refusal(answer.status, problem.detail ?? `the response had status ${answer.status}`);
 }
 
 /**
+ * Follows no redirect: a proxy that cleans paths redirects the key a//b to the key a/b. After such a redirect, the slashes of the
+ * key are escaped.
+ */
+async function send(target, options) {
+  const answer = await fetch(target, { ...options, redirect: 'manual' });
+  const [, base, name, query] = /^(\/v1(?:\/keyspaces\/[^/]+)?\/(?:kv|locks)\/)([^?]*)(.*)$/.exec(target) ?? [];
+  if (answer.type !== 'opaqueredirect' || !/(^|\/)\//.test(name ?? '')) return answer;
+  return fetch(base + name.replaceAll('/', '%2F') + query, { ...options, redirect: 'manual' });
+}
+
+/**
  * Sends a request; throws a Refusal unless it succeeds. Tells the page (event `token-needed`) when the token is missing or not
- * valid. Such a token is forgotten: the cluster slows an address from which many of them come.
+ * valid. Such a token is forgotten: the cluster slows an address from which many of them come. The event `session` tells whether
+ * the session at a login proxy has expired.
  */
 export async function ask(path, { method = 'GET', headers = {}, body } = {}) {
   const sent = new Headers(headers);
@@ -45,17 +74,13 @@ export async function ask(path, { method = 'GET', headers = {}, body } = {}) {
   const target = inKeyspace(path);
   let answer;
   try {
-    answer = await fetch(target, { method, body, headers: sent });
+    answer = await send(target, { method, body, headers: sent });
   } catch (lost) {
     throw new Refusal(0, method === 'GET' ? 'the coordinator does not respond'
       : 'the coordinator did not respond; the outcome is unknown');
   }
-  if (answer.status === 401) {
-    const refused = sent.has('Authorization');
-    if (refused) token.set('');
-    dispatchEvent(new CustomEvent('token-needed', { detail: { refused } }));
-  }
-  if (!answer.ok) throw await refusal(answer);
+  if (!answer.ok) throw await refusal(answer, sent.has('Authorization'));
+  dispatchEvent(new CustomEvent('session', { detail: { expired: false } }));
   return answer;
 }
 

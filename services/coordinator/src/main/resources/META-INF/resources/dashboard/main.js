@@ -47,7 +47,12 @@ byId('forget').onclick = () => { token.set(''); location.reload(); };
 addEventListener('token-needed', needed => {
   byId('login').hidden = false;
   showToken();
-  if (needed.detail.refused) tell('The cluster does not accept this token.', true);
+  if (needed.detail.reason) tell(needed.detail.reason, true);
+});
+addEventListener('session', ({ detail: { expired } }) => {
+  const isBack = !expired && !byId('expired').hidden;
+  byId('expired').hidden = !expired;
+  if (isBack && !hasUnsaved()) show();
 });
 
 let shown = location.hash;

@@ -8,6 +8,8 @@ let page = null;
 let seen = null;
 /** When the last response came, if the request after it failed. */
 let staleSince = null;
+/** Why the last request was refused, if the reason is the caller's login. */
+let denial = '';
 
 /** Asks for the view as long as the page is open and waits for no token, and shows its health in the title. */
 export async function watchCluster() {
@@ -24,19 +26,27 @@ async function look() {
     // A coordinator of another version may leave out what this page knows.
     seen = { problems: [], warnings: [], stores: [], shards: [], coordinators: [], ...view, at: new Date() };
     staleSince = null;
+    denial = '';
     const word = seen.summary?.progressing ? 'progressing' : seen.health;
     health.textContent = word;
     health.className = `pill ${word}`;
   } catch (refused) {
     staleSince = seen?.at;
-    health.textContent = refused.status === 401 ? 'token?' : 'no response';
+    const needsLogin = refused.status === 302 || !byId('expired').hidden;
+    denial = refused.status === 403 ? `No access: ${refused.message}` : needsLogin ? `Not logged in: ${refused.message}` : '';
+    health.textContent = needsLogin ? 'login?' : { 401: 'token?', 403: 'no access' }[refused.status] ?? 'no response';
     health.className = 'pill unavailable';
   }
   draw();
 }
 
 function draw() {
-  if (!seen || !page?.part.isConnected) return;
+  if (!page?.part.isConnected) return;
+  if (denial) {
+    page.part.classList.remove('stale');
+    redraw(page.part, el('p', { className: 'failed' }, denial));
+  }
+  if (denial || !seen) return;
   const stale = staleSince ? [`The coordinator does not respond. This is the state at ${staleSince.toLocaleTimeString()}.`] : [];
   const problems = [...stale, ...seen.problems, ...seen.warnings];
   page.part.classList.toggle('stale', stale.length > 0);
