@@ -9,10 +9,12 @@ import dev.ashlar.common.error.ErrorCode;
 final class Advice {
     private Advice() {}
 
-    static CliException of(AshlarException failure) {
+    /** @param namesCluster see {@link Session#namesCluster} */
+    static CliException of(AshlarException failure, boolean namesCluster) {
         return switch (failure) {
             case UnreachableException unreachable ->
-                new CliException(ExitCode.UNREACHABLE, with(unreachable.detail(), unreachable(unreachable)));
+                new CliException(
+                        ExitCode.UNREACHABLE, with(unreachable.detail(), unreachable(unreachable, namesCluster)));
             case UnknownOutcomeException unknown ->
                 new CliException(ExitCode.UNREACHABLE, with(unknown.detail(), unknown(unknown)));
             default -> refused(failure);
@@ -41,11 +43,15 @@ final class Advice {
         };
     }
 
-    private static String unreachable(UnreachableException unreachable) {
-        return unreachable.untrusted()
-                ? "Give the CA certificate with --cacert or ASHLAR_CA_FILE."
-                : "Is the cluster running? Start one with `ashlar dev` (`make run`), or give its address with --endpoint or"
-                        + " ASHLAR_ENDPOINT.";
+    private static String unreachable(UnreachableException unreachable, boolean namesCluster) {
+        if (unreachable.untrusted()) {
+            return "Give the CA certificate with --cacert or ASHLAR_CA_FILE.";
+        }
+        return "Is the cluster running? If you use `kubectl port-forward`, restart it. Otherwise "
+                + (namesCluster
+                        ? "check the address in --endpoint, ASHLAR_ENDPOINT or the context."
+                        : "give the address with --endpoint or ASHLAR_ENDPOINT, or start a local cluster with `ashlar dev`"
+                                + " (`make run`).");
     }
 
     private static String unknown(UnknownOutcomeException unknown) {
@@ -57,7 +63,7 @@ final class Advice {
 
     private static String advice(ErrorCode code) {
         return switch (code) {
-            case UNAUTHENTICATED -> "Give a token with ASHLAR_TOKEN or --token.";
+            case UNAUTHENTICATED -> "Give a token with ASHLAR_TOKEN or --token, or log in with --token-command.";
             case FORBIDDEN -> "Ask for a token that has a grant for this.";
             case LOCKED -> "Wait until its holder releases it or its TTL expires.";
             case COMPACTED -> "List the current keys (`ashlar ls`) and start a new watch.";

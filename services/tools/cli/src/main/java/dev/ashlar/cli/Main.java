@@ -45,8 +45,6 @@ public final class Main {
                                     + wrong.syntax().name() + "` says more."));
         } catch (CliException failure) {
             exit = report(terminal, failure);
-        } catch (AshlarException refused) {
-            exit = report(terminal, Advice.of(refused));
         } catch (InvalidPathException unnameable) {
             exit = report(
                     terminal,
@@ -84,7 +82,12 @@ public final class Main {
             return about(terminal, "version", "");
         }
         Given given = parsed.given();
-        return command.run(new Session(terminal, parsed.common(), command.usesKeyspace()), given);
+        Session session = new Session(terminal, parsed.common(), command.usesKeyspace());
+        try {
+            return command.run(session, given);
+        } catch (AshlarException failed) {
+            throw Advice.of(failed, session.namesCluster());
+        }
     }
 
     private static int noCommand(Terminal terminal, Syntax common, String word, List<String> line) {

@@ -90,7 +90,8 @@ class ExitCodesAndErrorsTest {
         assertThat(ran.exit()).isEqualTo(4);
         assertThat(ran.err())
                 .contains(dead + " (connection refused)")
-                .contains("ashlar dev")
+                .contains("kubectl port-forward")
+                .doesNotContain("ashlar dev")
                 .hasLineCount(1);
     }
 
