@@ -167,6 +167,12 @@ spec:
           annotations:
             summary: '{{ $value }} keyspaces of etcd''s API have used 95 % of their quota: soon they take no new keys'
             runbook: docs/operations/runbook.md#what-the-alerts-mean
+        - alert: AshlarAuditLinesLost
+          expr: 'sum by (namespace, pod) (increase(ashlar_audit_lines_lost_total[1h])) > 0'
+          labels: {severity: warning}
+          annotations:
+            summary: '{{ $labels.pod }} has dropped lines of the change log: some changes of keys have no record'
+            runbook: docs/operations/audit.md#lost-lines
         - alert: AshlarRestoreUnfinished
           expr: 'max by (namespace, keyspace) (ashlar_restore_unfinished) == 1'
           for: 30m

@@ -1,6 +1,7 @@
 package dev.ashlar.store.audit;
 
 import java.time.Duration;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import jakarta.inject.Inject;
@@ -31,20 +32,39 @@ public class AuditLog {
     private final Access access;
     private final Consumer<StoreEvent> journal;
     private final Consumer<String> log;
+    /** Takes a keyspace and a line. */
+    private final BiConsumer<String, String> rangeLog;
+
     private final LongSupplier nanoTime;
     private long hourBeganNanos;
     private long tenantEvents;
 
     @Inject
-    AuditLog(Access access, Membership membership) {
-        this(access, membership::report, LOG::info, System::nanoTime);
+    AuditLog(Access access, Membership membership, ChangeAudit changes) {
+        // The change log may keep the output full, and then each range deletion would block an event loop.
+        this(
+                access,
+                membership::report,
+                LOG::info,
+                changes.isOn() ? changes::log : (_, line) -> LOG.info(line),
+                System::nanoTime);
     }
 
     /** An audit trail that goes to the given journal and log. */
     public AuditLog(Access access, Consumer<StoreEvent> journal, Consumer<String> log, LongSupplier nanoTime) {
+        this(access, journal, log, (_, line) -> log.accept(line), nanoTime);
+    }
+
+    private AuditLog(
+            Access access,
+            Consumer<StoreEvent> journal,
+            Consumer<String> log,
+            BiConsumer<String, String> rangeLog,
+            LongSupplier nanoTime) {
         this.access = access;
         this.journal = journal;
         this.log = log;
+        this.rangeLog = rangeLog;
         this.nanoTime = nanoTime;
         this.hourBeganNanos = nanoTime.getAsLong();
     }
@@ -91,20 +111,23 @@ public class AuditLog {
         return ++tenantEvents;
     }
 
-    /** Records a range deletion that has succeeded, unless the range had no keys. */
+    /**
+     * Records a range deletion, unless the range had no keys.
+     *
+     * @param deleted the number of keys, or {@link Change#UNKNOWN}
+     */
     public void rangeDeleted(Actor actor, String keyspace, KeySpan keys, long deleted) {
-        if (deleted > 0) {
-            log.accept(deletion(actor, keyspace, keys).add("deleted", deleted).toString());
+        if (deleted != 0) {
+            Change.RangeDeletion range = new Change.RangeDeletion(keys, deleted, Change.UNKNOWN);
+            rangeLog.accept(keyspace, line(actor, keyspace, range).toString());
         }
     }
 
-    /** Records a range deletion whose outcome is unknown. */
-    public void rangePerhapsDeleted(Actor actor, String keyspace, KeySpan keys) {
-        log.accept(deletion(actor, keyspace, keys).add("deleted", "unknown").toString());
-    }
-
-    private static LogLine deletion(Actor actor, String keyspace, KeySpan keys) {
-        return keys.addTo(line("range_deleted", actor).add("keyspace", keyspace));
+    static LogLine line(Actor actor, String keyspace, Change.RangeDeletion range) {
+        return range.keys()
+                .addTo(line("range_deleted", actor).add("keyspace", keyspace))
+                .add("deleted", range.deleted() == Change.UNKNOWN ? "unknown" : Long.toString(range.deleted()))
+                .add("revision", range.revision() == Change.UNKNOWN ? "" : Long.toString(range.revision()));
     }
 
     private static LogLine line(String kind, Actor actor) {

@@ -210,6 +210,9 @@ public interface StoreConfig {
     @WithDefault("false")
     boolean accessLog();
 
+    /** Keyspaces in which each change of a key is logged with its caller, separated by commas; {@code *} for all. */
+    Optional<List<String>> auditChanges();
+
     /** Origins whose web pages may use the API, such as {@code https://app.example.com}, separated by commas. */
     Optional<List<String>> corsOrigins();
 

@@ -6,6 +6,7 @@ import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.access.filter.Permission;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.store.audit.Author;
 import dev.ashlar.store.kv.command.KeyspaceRef;
 
 /**
@@ -16,14 +17,15 @@ import dev.ashlar.store.kv.command.KeyspaceRef;
  * @param shards number of shards over which the keys are spread; 1 for a named keyspace, which lives in shard 0
  * @param backend the keyspace's etcd API backend, which HTTP requests also use for leases and rate limits; empty when
  *     the path names no keyspace
+ * @param author the sender of the request, for the change log
  */
-public record KeyScope(String name, KeyspaceRef keyspace, int shards, Optional<Backend> backend) {
+public record KeyScope(String name, KeyspaceRef keyspace, int shards, Optional<Backend> backend, Author author) {
     /**
      * Returns the set of keys that a request addresses if its URL names no keyspace: the keys of {@code /v1/kv}, which
      * are spread over all shards. They count as keyspace {@code default}; other keyspaces are not included.
      */
-    public static KeyScope ofKeyTables(int shards) {
-        return new KeyScope(Keyspaces.DEFAULT_NAME, KeyspaceRef.KEY_TABLE, shards, Optional.empty());
+    public static KeyScope ofKeyTables(int shards, Author author) {
+        return new KeyScope(Keyspaces.DEFAULT_NAME, KeyspaceRef.KEY_TABLE, shards, Optional.empty(), author);
     }
 
     /**

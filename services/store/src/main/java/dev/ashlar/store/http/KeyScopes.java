@@ -31,6 +31,8 @@ import dev.ashlar.store.api.KeyspaceDirectory;
 import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.api.ShortRequests;
 import dev.ashlar.store.api.StoreStart;
+import dev.ashlar.store.audit.Author;
+import dev.ashlar.store.audit.ChangeAudit;
 import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.membership.ClusterMap;
@@ -66,14 +68,22 @@ public class KeyScopes {
     private final KeyspaceDirectory directory;
     private final RouteSupport calls;
     private final Access access;
+    private final ChangeAudit changes;
 
     @Inject
-    KeyScopes(ClusterMap map, StoreStart start, KeyspaceDirectory directory, RouteSupport calls, Access access) {
+    KeyScopes(
+            ClusterMap map,
+            StoreStart start,
+            KeyspaceDirectory directory,
+            RouteSupport calls,
+            Access access,
+            ChangeAudit changes) {
         this.map = map;
         this.start = start;
         this.directory = directory;
         this.calls = calls;
         this.access = access;
+        this.changes = changes;
     }
 
     /**
@@ -128,7 +138,7 @@ public class KeyScopes {
     void enter(HttpServerRequest request, Optional<KeyspacePath> named, Consumer<KeyScope> route) {
         int shards = calls.shards(map);
         if (named.isEmpty()) {
-            route.accept(KeyScope.ofKeyTables(shards));
+            route.accept(KeyScope.ofKeyTables(shards, changes.author(request, Keyspaces.DEFAULT_NAME)));
             return;
         }
         start.requireFormat(
@@ -138,6 +148,7 @@ public class KeyScopes {
         // retryable error. Call awaitsKeyspaces() before the lookup: otherwise creation could finish between the two,
         // and the client would get a permanent error for a keyspace that now exists.
         boolean mayBeCreated = start.awaitsKeyspaces();
+        Author author = changes.author(request, named.get().keyspace());
         Future<KeyspaceDirectory.Entry> found = directory.find(named.get().keyspace());
         boolean waits = !found.isComplete();
         if (waits) {
@@ -158,15 +169,19 @@ public class KeyScopes {
             }
             if (!request.response().closed()) {
                 admit(request, named.get(), result.result().backend().load());
-                route.accept(scope(named.get().keyspace(), result.result(), shards));
+                route.accept(scope(named.get().keyspace(), result.result(), shards, author));
             }
         }));
     }
 
-    private KeyScope scope(String name, KeyspaceDirectory.Entry entry, int shards) {
+    private KeyScope scope(String name, KeyspaceDirectory.Entry entry, int shards, Author author) {
         boolean isKeyTable = shards == 1 && entry.number() == Keyspaces.DEFAULT;
         return new KeyScope(
-                name, isKeyTable ? KeyspaceRef.KEY_TABLE : reference(entry.number()), 1, Optional.of(entry.backend()));
+                name,
+                isKeyTable ? KeyspaceRef.KEY_TABLE : reference(entry.number()),
+                1,
+                Optional.of(entry.backend()),
+                author);
     }
 
     /**

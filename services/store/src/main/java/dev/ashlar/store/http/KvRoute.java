@@ -152,7 +152,7 @@ public class KvRoute {
         } else if (request.method().equals(HttpMethod.PUT)) {
             put(exchange, scope, conditions.precondition());
         } else {
-            delete(exchange, conditions.precondition());
+            delete(exchange, scope, conditions.precondition());
         }
     }
 
@@ -188,13 +188,16 @@ public class KvRoute {
         bodies.read(
                 request,
                 value -> writes.write(
-                        exchange, new KvCommand.Put(empty.key(), value, contentType, precondition, ttlMs), leased),
+                        exchange,
+                        new KvCommand.Put(empty.key(), value, contentType, precondition, ttlMs),
+                        leased,
+                        scope.author()),
                 exchange::fail);
     }
 
-    private void delete(PendingRequest exchange, Precondition precondition) {
+    private void delete(PendingRequest exchange, KeyScope scope, Precondition precondition) {
         QueryString.parse(exchange.request().query(), Set.of());
-        writes.write(exchange, new KvCommand.Delete(exchange.key(), precondition), Optional.empty());
+        writes.write(exchange, new KvCommand.Delete(exchange.key(), precondition), Optional.empty(), scope.author());
     }
 
     /** Extracts and percent-decodes the key of a URL path. Throws an {@link ApiException} if the key is invalid. */

@@ -64,7 +64,7 @@ final class LeaseCalls {
         // Lease calls run through the etcd API backend. If Ashlar's token authentication is off, that backend treats
         // any token as an etcd user's login. The HTTP API does not support etcd's users, so drop the token.
         String token = backend.asksForTokens() ? Actor.bearerToken(request) : "";
-        this.caller = new Caller(token, "", "", "", System.currentTimeMillis(), gone.future());
+        this.caller = new Caller(token, "", "", "", System.currentTimeMillis(), gone.future(), scope.author());
     }
 
     /** Formats a lease ID in hexadecimal, as etcdctl does. A JSON number would lose digits in JavaScript. */

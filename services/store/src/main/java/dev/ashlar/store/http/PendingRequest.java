@@ -205,13 +205,16 @@ final class PendingRequest extends Deadlines.Entry {
     /**
      * Executes a request locally if this store can serve it, and otherwise forwards it to the shard's leader. A request
      * that another store has already forwarded fails with {@code no_leader} instead of being forwarded again.
+     *
+     * @return the result, which also arrives if the client has disconnected
      */
-    <Q, R> void send(LeaderClient leader, Protocol<Q, R> protocol, Q request, Consumer<Result.Served<R>> served) {
+    <Q, R> Future<Result<R>> send(
+            LeaderClient leader, Protocol<Q, R> protocol, Q request, Consumer<Result.Served<R>> served) {
         boolean isForwarded = isForwarded();
         Future<Result<R>> result = isForwarded
                 ? leader.serve(protocol, shard, request)
                 : leader.send(protocol, shard, request, this::isCancelled);
-        result.onSuccess(last -> {
+        return result.onSuccess(last -> {
             switch (last) {
                 case Result.Served<R> value -> served.accept(value);
                 case Result.Failed<R>(Failure failure) -> {

@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
+import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
 
@@ -14,10 +15,12 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.api.JsonText;
+import dev.ashlar.store.audit.Author;
 import dev.ashlar.store.forward.LeaderClient;
 import dev.ashlar.store.forward.Result;
 import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.forward.command.CommandProtocol;
+import dev.ashlar.store.http.command.HttpChanges;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.Precondition;
@@ -34,10 +37,10 @@ public class Writes {
     private final Membership membership;
 
     /**
-     * The state shared by all attempts at a write: the HTTP request, the lease, and the start time that limits retries.
+     * The state shared by all attempts at a write: the HTTP request, the lease, the author, and the start time that limits retries.
      * A write may take several attempts if, for example, {@code If-Match} lists several revisions.
      */
-    private record Write(PendingRequest exchange, Optional<LeasedPut> leased, long beganNanos) {}
+    private record Write(PendingRequest exchange, Optional<LeasedPut> leased, Author author, long beganNanos) {}
 
     @Inject
     Writes(LeaderClient leader, CommandProtocol commands, Membership membership) {
@@ -51,8 +54,8 @@ public class Writes {
      *
      * @param leased present for a put that attaches its key to a lease
      */
-    void write(PendingRequest exchange, KvCommand command, Optional<LeasedPut> leased) {
-        attempt(new Write(exchange, leased, System.nanoTime()), command);
+    void write(PendingRequest exchange, KvCommand command, Optional<LeasedPut> leased, Author author) {
+        attempt(new Write(exchange, leased, author, System.nanoTime()), command);
     }
 
     private void attempt(Write write, KvCommand command) {
@@ -73,7 +76,9 @@ public class Writes {
             exchange.fail(refused);
             return;
         }
-        exchange.send(leader, commands, call, served -> respond(write, command, served));
+        Future<Result<KvResult>> result =
+                exchange.send(leader, commands, call, served -> respond(write, command, served));
+        HttpChanges.follow(write.author(), call, result);
     }
 
     private void respond(Write write, KvCommand command, Result.Served<KvResult> served) {

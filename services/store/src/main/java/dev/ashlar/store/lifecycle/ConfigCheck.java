@@ -1,10 +1,15 @@
 package dev.ashlar.store.lifecycle;
 
+import java.util.List;
+import java.util.Optional;
+
 import org.jboss.logging.Logger;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.disk.StartRefusedException;
+import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.node.config.SettingProblems;
+import dev.ashlar.store.audit.ChangeAudit;
 import dev.ashlar.store.config.HistoryRetention;
 import dev.ashlar.store.config.StoreConfig;
 
@@ -50,6 +55,13 @@ final class ConfigCheck {
                 .ifPresent(rate -> problems.range("ASHLAR_BACKUP_BYTES_PER_SECOND", rate, MIB, 1L << 40));
         problems.form(
                 "ASHLAR_KEYSPACE_RETENTION", config.keyspaceRetention(), HistoryRetention::of, HistoryRetention.FORMS);
+        for (String keyspace : config.auditChanges().orElse(List.of())) {
+            problems.form(
+                    "ASHLAR_AUDIT_CHANGES",
+                    keyspace.strip(),
+                    name -> Optional.of(name).filter(_ -> name.equals(ChangeAudit.ALL) || Keyspaces.isName(name)),
+                    "names of keyspaces, separated by commas, or * for all");
+        }
         problems.refuse();
         if (System.getenv("ASHLAR_READY_LATCH_TIMEOUT_MS") != null) {
             Logger.getLogger(ConfigCheck.class)

@@ -19,6 +19,7 @@ import dev.ashlar.etcd.proto.SavedRow;
 import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.EtcdException;
+import dev.ashlar.store.audit.Author;
 import dev.ashlar.store.etcd.adapter.EtcdRoute;
 import dev.ashlar.store.etcd.adapter.LeaderCalls;
 import dev.ashlar.store.etcd.adapter.Problems;
@@ -54,8 +55,8 @@ final class MissingKeys {
     }
 
     /** Returns a line with the {@link KeyOutcome} of each key. After a failure, some keys may have been created. */
-    Future<String> create(LeaderCalls leader, int keyspace, String login) {
-        return lines(put -> create(leader, keyspace, login, put))
+    Future<String> create(LeaderCalls leader, int keyspace, String login, Author author) {
+        return lines(put -> create(leader, keyspace, login, author, put))
                 .recover(failed -> failed instanceof EtcdException refused && refused.error() == EtcdError.NO_SPACE
                         ? leader.report()
                                 .compose(report -> Future.failedFuture(
@@ -112,7 +113,8 @@ final class MissingKeys {
         return why.isEmpty() ? Problems.of(failed) : new ApiException(ErrorCode.FORBIDDEN, why);
     }
 
-    private static Future<KeyOutcome> create(LeaderCalls leader, int keyspace, String login, PutRequest put) {
+    private static Future<KeyOutcome> create(
+            LeaderCalls leader, int keyspace, String login, Author author, PutRequest put) {
         TxnRequest ifAbsent = TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder()
                         .setKey(put.getKey())
@@ -123,7 +125,7 @@ final class MissingKeys {
         if (ifAbsent.getSerializedSize() > TRANSACTION_BYTES_MAX) {
             return Future.succeededFuture(KeyOutcome.TOO_LARGE);
         }
-        return leader.transact(keyspace, ifAbsent, login)
+        return leader.transact(keyspace, ifAbsent, login, author)
                 .map(wasAbsent -> wasAbsent ? KeyOutcome.CREATED : KeyOutcome.EXISTS)
                 .recover(failed ->
                         failed instanceof EtcdException refused && refused.error() == EtcdError.LEASE_NOT_FOUND

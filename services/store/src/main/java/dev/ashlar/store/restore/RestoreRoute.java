@@ -36,6 +36,8 @@ import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.store.api.Bodies;
 import dev.ashlar.store.api.JsonText;
 import dev.ashlar.store.api.RouteSupport;
+import dev.ashlar.store.audit.Author;
+import dev.ashlar.store.audit.ChangeAudit;
 import dev.ashlar.store.etcd.adapter.EtcdBackends;
 import dev.ashlar.store.etcd.adapter.EtcdRoute;
 import dev.ashlar.store.etcd.adapter.LeaderCalls;
@@ -61,6 +63,7 @@ class RestoreRoute {
     private final LeaderCalls leader;
     private final RouteSupport calls;
     private final KeyspaceAudit audit;
+    private final ChangeAudit changes;
     private final Permissions permissions;
 
     @Inject
@@ -70,12 +73,14 @@ class RestoreRoute {
             LeaderCalls leader,
             RouteSupport calls,
             KeyspaceAudit audit,
+            ChangeAudit changes,
             Permissions permissions) {
         this.bodies = bodies;
         this.backends = backends;
         this.leader = leader;
         this.calls = calls;
         this.audit = audit;
+        this.changes = changes;
         this.permissions = permissions;
     }
 
@@ -104,13 +109,14 @@ class RestoreRoute {
         }
         backends.checkName(keyspace);
         Actor actor = audit.actor(request);
+        Author author = changes.author(request, keyspace);
         bodies.read(
                 request,
                 EtcdRoute.BYTES_MAX,
                 body -> calls.guarded(request, () -> {
                     Restoration rows = rows(request, body, backup);
                     if (onlyMissing) {
-                        create(request, keyspace, wanted, new MissingKeys(rows.getRowsList()), onlyCheck);
+                        create(request, keyspace, wanted, new MissingKeys(rows.getRowsList()), onlyCheck, author);
                         return;
                     }
                     if (counts) {
@@ -162,7 +168,13 @@ class RestoreRoute {
                                 : Problems.of(failed)));
     }
 
-    private void create(HttpServerRequest request, String keyspace, int wanted, MissingKeys keys, boolean onlyCheck) {
+    private void create(
+            HttpServerRequest request,
+            String keyspace,
+            int wanted,
+            MissingKeys keys,
+            boolean onlyCheck,
+            Author author) {
         Optional<AuthenticateRequest> user = Optional.ofNullable(request.getHeader(KeyOutcome.USER_HEADER))
                 .filter(_ -> !permissions.areNeeded())
                 .map(RestoreRoute::user);
@@ -171,8 +183,9 @@ class RestoreRoute {
                 .compose(number -> user.map(named -> permissions.loginByPassword(
                                 address, keyspace, named, () -> leader.authenticate(number, named)))
                         .orElseGet(() -> Future.succeededFuture(""))
-                        .compose(login ->
-                                onlyCheck ? keys.check(leader, number, login) : keys.create(leader, number, login)))
+                        .compose(login -> onlyCheck
+                                ? keys.check(leader, number, login)
+                                : keys.create(leader, number, login, author)))
                 .onSuccess(outcomes -> request.response()
                         .putHeader("Content-Type", "text/plain")
                         .end(outcomes))

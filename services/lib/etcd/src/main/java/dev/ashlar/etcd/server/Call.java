@@ -39,8 +39,8 @@ public final class Call {
     private final CallListener listener;
     private final long beganNanos = System.nanoTime();
     private final Promise<Void> gone = Promise.promise();
-    private final Caller caller;
     private final boolean requiresLeader;
+    private Caller caller;
 
     /** These five are null until the call has come that far. */
     private Method method;
@@ -120,6 +120,7 @@ public final class Call {
                 keyspace.backend().load().account(),
                 () -> fail(keyspace.backend().load().refuse()));
         listener.began(this);
+        caller = caller.withListener(listener.requestListener(this));
         checkLeader();
         if (!isOver()) {
             codec.read(new Requests());

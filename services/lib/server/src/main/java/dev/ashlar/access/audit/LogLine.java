@@ -14,8 +14,13 @@ public final class LogLine {
 
     /** Adds a field, unless its value is empty. */
     public LogLine add(String name, String value) {
+        return addWhole(name, cut(value));
+    }
+
+    /** Adds a field without truncating its value, whose length the caller has limited. */
+    public LogLine addWhole(String name, String value) {
         if (!value.isEmpty()) {
-            line.append(line.isEmpty() ? "" : " ").append(name).append('=').append(escape(value));
+            line.append(line.isEmpty() ? "" : " ").append(name).append('=').append(quote(value));
         }
         return this;
     }
@@ -26,13 +31,30 @@ public final class LogLine {
 
     /** Truncates, quotes and escapes a value for logging. Also usable within a free-text message. */
     public static String escape(String value) {
-        String cut = value.length() > VALUE_CHARS_MAX ? value.substring(0, VALUE_CHARS_MAX) + "..." : value;
-        if (!cut.isEmpty() && cut.chars().allMatch(c -> c > ' ' && c <= '~' && c != '"' && c != '\\' && c != '=')) {
-            return cut;
+        return quote(cut(value));
+    }
+
+    private static String cut(String value) {
+        return value.length() > VALUE_CHARS_MAX ? value.substring(0, VALUE_CHARS_MAX) + "..." : value;
+    }
+
+    private static boolean isPlainWord(String value) {
+        for (int i = 0; i < value.length(); i++) {
+            char c = value.charAt(i);
+            if (c <= ' ' || c > '~' || c == '"' || c == '\\' || c == '=') {
+                return false;
+            }
+        }
+        return !value.isEmpty();
+    }
+
+    private static String quote(String value) {
+        if (isPlainWord(value)) {
+            return value;
         }
         StringBuilder quoted = new StringBuilder("\"");
-        for (int i = 0; i < cut.length(); i++) {
-            char c = cut.charAt(i);
+        for (int i = 0; i < value.length(); i++) {
+            char c = value.charAt(i);
             if (c == '"' || c == '\\') {
                 quoted.append('\\').append(c);
             } else if (c < ' ' || c > '~') {

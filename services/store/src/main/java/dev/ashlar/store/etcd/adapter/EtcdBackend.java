@@ -121,6 +121,12 @@ public final class EtcdBackend implements Backend {
 
     @Override
     public Future<ByteString> ask(Method method, Message request, Caller caller) {
+        Future<ByteString> response = send(method, request, caller);
+        caller.listener().asked(request, response);
+        return response;
+    }
+
+    private Future<ByteString> send(Method method, Message request, Caller caller) {
         if (request instanceof AuthenticateRequest login) {
             return login(login, caller);
         }

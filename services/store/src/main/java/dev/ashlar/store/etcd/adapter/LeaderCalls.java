@@ -11,6 +11,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.vertx.core.Future;
 
+import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.proto.AuthenticateRequest;
 import dev.ashlar.etcd.proto.AuthenticateResponse;
@@ -138,9 +139,11 @@ public class LeaderCalls {
     }
 
     /** Runs a transaction as a client of etcd's API does, whose login may be empty. Returns whether its comparisons held. */
-    public Future<Boolean> transact(int keyspace, TxnRequest request, String login) {
-        return ask(keyspace, Method.TXN, request, new Asker(login, store.member(), LeaderClient.NEVER_CANCELLED))
-                .map(bytes -> read(() -> TxnResponse.parseFrom(bytes)).getSucceeded());
+    public Future<Boolean> transact(int keyspace, TxnRequest request, String login, Caller.Listener listener) {
+        Future<ByteString> response =
+                ask(keyspace, Method.TXN, request, new Asker(login, store.member(), LeaderClient.NEVER_CANCELLED));
+        listener.asked(request, response);
+        return response.map(bytes -> read(() -> TxnResponse.parseFrom(bytes)).getSucceeded());
     }
 
     /** All keyspaces. */

@@ -2,13 +2,10 @@ package dev.ashlar.store.etcd.admin;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -32,15 +29,12 @@ import dev.ashlar.etcd.proto.AuthUserDeleteRequest;
 import dev.ashlar.etcd.proto.AuthUserGrantRoleRequest;
 import dev.ashlar.etcd.proto.AuthUserRevokeRoleRequest;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
-import dev.ashlar.etcd.proto.DeleteRangeResponse;
 import dev.ashlar.etcd.proto.KeyspaceCreation;
 import dev.ashlar.etcd.proto.RequestOp;
-import dev.ashlar.etcd.proto.ResponseOp;
 import dev.ashlar.etcd.proto.TxnRequest;
-import dev.ashlar.etcd.proto.TxnResponse;
-import dev.ashlar.mvcc.EtcdError;
-import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.store.audit.AuditLog;
+import dev.ashlar.store.audit.Change;
+import dev.ashlar.store.audit.EtcdChanges;
 import dev.ashlar.store.audit.KeySpan;
 
 import static dev.ashlar.access.audit.LogLine.escape;
@@ -69,10 +63,11 @@ public class KeyspaceAudit {
             Optional<String> user = auth.flatMap(users -> Logins.userOf(users, caller.token(), 0));
             return new Actor("", user.orElse(caller.token().isEmpty() ? caller.certified() : ""), caller.address());
         }
-        String name = caller.token().isEmpty()
-                ? caller.certified()
-                : access.tokenOf(caller.token()).map(Token::name).orElse("");
-        return new Actor(name, "", caller.address());
+        if (caller.token().isEmpty() && !caller.certified().isEmpty()) {
+            Token named = access.tokenNamed(caller.certified());
+            return new Actor(named.hasGrants() ? named.name() : caller.certified(), "", caller.address());
+        }
+        return new Actor(access.tokenOf(caller.token()).map(Token::name).orElse(""), "", caller.address());
     }
 
     /** The sender of a request to the HTTP API. */
@@ -119,8 +114,12 @@ public class KeyspaceAudit {
                 described(done, change.get().what() + " in keyspace " + keyspace)
                         .ifPresent(text -> log.tenantEvent(
                                 "auth_changed", actor, text, change.get().keys()));
-            } else if (done.succeeded() || isUnknown(done.cause())) {
-                deletions(keyspace, request, actor, Optional.ofNullable(done.result()));
+                return;
+            }
+            for (Change made : EtcdChanges.of(request, done)) {
+                if (made instanceof Change.RangeDeletion range) {
+                    log.rangeDeleted(actor, keyspace, range.keys(), range.deleted());
+                }
             }
         });
     }
@@ -129,76 +128,7 @@ public class KeyspaceAudit {
         if (done.succeeded()) {
             return Optional.of(what);
         }
-        return isUnknown(done.cause()) ? Optional.of("outcome unknown: " + what) : Optional.empty();
-    }
-
-    private static boolean isUnknown(Throwable failure) {
-        return !(failure instanceof EtcdException refused)
-                || refused.error() == EtcdError.TIMEOUT
-                || refused.error() == EtcdError.DEADLINE_EXCEEDED
-                || refused.error() == EtcdError.CANCELED;
-    }
-
-    // ---- Range deletions
-
-    private void deletions(String keyspace, Message request, Actor actor, Optional<ByteString> response) {
-        RequestOp operation = request instanceof TxnRequest txn
-                ? RequestOp.newBuilder().setRequestTxn(txn).build()
-                : RequestOp.newBuilder()
-                        .setRequestDeleteRange((DeleteRangeRequest) request)
-                        .build();
-        response.flatMap(bytes -> parse(operation, bytes))
-                .ifPresentOrElse(
-                        result -> executed(keyspace, actor, operation, result),
-                        () -> ranges(operation, keys -> log.rangePerhapsDeleted(actor, keyspace, keys)));
-    }
-
-    private static Optional<ResponseOp> parse(RequestOp operation, ByteString response) {
-        try {
-            return Optional.of(
-                    operation.hasRequestTxn()
-                            ? ResponseOp.newBuilder()
-                                    .setResponseTxn(TxnResponse.parser().parseFrom(aliased(response)))
-                                    .build()
-                            : ResponseOp.newBuilder()
-                                    .setResponseDeleteRange(
-                                            DeleteRangeResponse.parser().parseFrom(aliased(response)))
-                                    .build());
-        } catch (InvalidProtocolBufferException unreadable) {
-            return Optional.empty();
-        }
-    }
-
-    /** A response may have megabytes of previous values, which must not be copied. */
-    private static CodedInputStream aliased(ByteString response) {
-        CodedInputStream in = response.newCodedInput();
-        in.enableAliasing(true);
-        return in;
-    }
-
-    /** Logs the range deletions in the branches that were taken. */
-    private void executed(String keyspace, Actor actor, RequestOp operation, ResponseOp result) {
-        if (operation.hasRequestTxn()) {
-            TxnRequest txn = operation.getRequestTxn();
-            TxnResponse results = result.getResponseTxn();
-            List<RequestOp> branch = results.getSucceeded() ? txn.getSuccessList() : txn.getFailureList();
-            for (int i = 0; i < Math.min(branch.size(), results.getResponsesCount()); i++) {
-                executed(keyspace, actor, branch.get(i), results.getResponses(i));
-            }
-        } else {
-            long deleted = result.getResponseDeleteRange().getDeleted();
-            ranges(operation, keys -> log.rangeDeleted(actor, keyspace, keys, deleted));
-        }
-    }
-
-    /** Finds the range deletions in all branches. */
-    private static void ranges(RequestOp operation, Consumer<KeySpan> found) {
-        DeleteRangeRequest deletion = operation.getRequestDeleteRange();
-        if (concerns(deletion)) {
-            found.accept(KeySpan.range(deletion.getKey(), deletion.getRangeEnd()));
-        }
-        operation.getRequestTxn().getSuccessList().forEach(nested -> ranges(nested, found));
-        operation.getRequestTxn().getFailureList().forEach(nested -> ranges(nested, found));
+        return EtcdChanges.isUnknown(done.cause()) ? Optional.of("outcome unknown: " + what) : Optional.empty();
     }
 
     // ---- Users and roles

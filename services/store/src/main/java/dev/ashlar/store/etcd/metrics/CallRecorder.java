@@ -1,8 +1,10 @@
 package dev.ashlar.store.etcd.metrics;
 
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -13,6 +15,7 @@ import com.google.protobuf.Message;
 import dev.ashlar.access.audit.Actor;
 import dev.ashlar.access.call.Kind;
 import dev.ashlar.etcd.call.Backend;
+import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.proto.AuthRow;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
@@ -25,13 +28,14 @@ import dev.ashlar.store.api.RequestMetrics;
 import dev.ashlar.store.api.RequestMetrics.MethodMeters;
 import dev.ashlar.store.api.RequestMetrics.Outcome;
 import dev.ashlar.store.audit.AccessLog;
+import dev.ashlar.store.audit.ChangeAudit;
 import dev.ashlar.store.audit.KeySpan;
 import dev.ashlar.store.etcd.adapter.EtcdBackend;
 import dev.ashlar.store.etcd.admin.KeyspaceAudit;
 import dev.ashlar.store.etcd.local.LocalKeyspaces;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
 
-/** Records each call of etcd's API in the metrics, the audit trail and the access log. On event loops. */
+/** Records each call of etcd's API in the metrics, the audit trail, the change log and the access log. On event loops. */
 @Singleton
 public class CallRecorder implements CallListener {
     /** A client that gives up a call for keys after this time has met a slow cluster, not changed its mind. */
@@ -40,8 +44,21 @@ public class CallRecorder implements CallListener {
     private static final String API = "etcd";
     private static final String NO_METHOD = "other";
 
+    /** The calls that can change keys. The change log has their range deletions too, if it covers their keyspace. */
+    private static final Set<Method> WRITES = EnumSet.of(
+            Method.PUT,
+            Method.DELETE_RANGE,
+            Method.TXN,
+            Method.LEASE_REVOKE,
+            Method.LOCK,
+            Method.UNLOCK,
+            Method.CAMPAIGN,
+            Method.PROCLAIM,
+            Method.RESIGN);
+
     private final LocalKeyspaces local;
     private final KeyspaceAudit audit;
+    private final ChangeAudit changes;
     private final AccessLog accessLog;
     private final EtcdMetricsPage page;
     private final MethodMeters[] byMethod;
@@ -56,10 +73,12 @@ public class CallRecorder implements CallListener {
             LocalKeyspaces local,
             RequestMetrics metrics,
             KeyspaceAudit audit,
+            ChangeAudit changes,
             AccessLog accessLog,
             EtcdMetricsPage page) {
         this.local = local;
         this.audit = audit;
+        this.changes = changes;
         this.accessLog = accessLog;
         this.page = page;
         this.byMethod = Arrays.stream(Method.values())
@@ -130,11 +149,25 @@ public class CallRecorder implements CallListener {
     }
 
     @Override
+    public Caller.Listener requestListener(Call call) {
+        return isInChangeLog(call)
+                ? changes.author(API, keyspace(call).orElseThrow().name(), actor(call), call.exchange()::header)
+                : Caller.Listener.NONE;
+    }
+
+    private boolean isInChangeLog(Call call) {
+        return changes.isOn()
+                && WRITES.contains(call.method().orElseThrow())
+                && changes.covers(keyspace(call).orElseThrow().name());
+    }
+
+    @Override
     public void ended(Call call, Optional<EtcdError> error, long nanos) {
         Outcome outcome = measure(call, error, nanos);
         Actor known = actors.isEmpty() ? null : actors.remove(call);
         if (call.request().filter(KeyspaceAudit::concerns).isPresent()
-                && call.result().isPresent()) {
+                && call.result().isPresent()
+                && !isInChangeLog(call)) {
             audit.follow(
                     keyspace(call).orElseThrow().name(),
                     call.request().orElseThrow(),

@@ -138,7 +138,7 @@ public class BatchRoute {
             return;
         }
         boolean isLimited = !valueLimit.exempts(request, body, items);
-        Document batch = new Document(request, items.size());
+        Document batch = new Document(request, scope, items.size());
         for (int i = 0; i < items.size(); i++) {
             offer(request, batch.pipe, items.get(i), 0, scope, i == 0, isLimited);
         }
@@ -182,15 +182,20 @@ public class BatchRoute {
         pipe.offer(shard, line, call);
     }
 
+    private BatchPipe.Submit submitter(KeyScope scope) {
+        return (shard, writes, done) -> commands.submit(shard, writes, scope.author(), done);
+    }
+
     /** A JSON batch, whose results are sent as one document. */
     private final class Document {
         private final HttpServerRequest request;
         private final List<BatchItem.Result> results = new ArrayList<>();
-        private final BatchPipe pipe = new BatchPipe(commands::submit, this::onResult, () -> {});
+        private final BatchPipe pipe;
         private final int items;
 
-        Document(HttpServerRequest request, int items) {
+        Document(HttpServerRequest request, KeyScope scope, int items) {
             this.request = request;
+            this.pipe = new BatchPipe(submitter(scope), this::onResult, () -> {});
             this.items = items;
         }
 
@@ -210,7 +215,7 @@ public class BatchRoute {
         private final KeyScope scope;
         private final Optional<FencingToken> fence;
         private final Lines lines = new Lines(LINE_BYTES_MAX);
-        private final BatchPipe pipe = new BatchPipe(commands::submit, this::onResult, this::flush);
+        private final BatchPipe pipe;
         private final List<BatchItem.Result> unsent = new ArrayList<>();
         private final Account account;
         private final Reservation memory;
@@ -223,6 +228,7 @@ public class BatchRoute {
             this.response = request.response();
             this.scope = scope;
             this.fence = fence;
+            this.pipe = new BatchPipe(submitter(scope), this::onResult, this::flush);
             this.account = ConnectionMemory.of(request).account();
             this.memory = account.empty(Resource.REQUEST_BYTES);
         }

@@ -9,9 +9,12 @@ import jakarta.inject.Singleton;
 
 import io.vertx.core.Future;
 
+import dev.ashlar.store.audit.Author;
 import dev.ashlar.store.forward.LeaderClient;
+import dev.ashlar.store.forward.Result;
 import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.forward.command.CommandProtocol;
+import dev.ashlar.store.kv.command.KvResult;
 
 /**
  * Submits commands to their shard's leader through the {@link LeaderClient}, and reports each result as an
@@ -34,14 +37,21 @@ public class Commands {
     }
 
     void submit(int shard, CommandCall call, BooleanSupplier isCancelled, Consumer<Outcome> done) {
-        leader.send(protocol, shard, call, isCancelled).map(Outcome::of).onSuccess(done::accept);
+        submit(shard, call, isCancelled, Author.NONE, done);
+    }
+
+    /** Submits a command whose changes belong in the change log. */
+    void submit(int shard, CommandCall call, BooleanSupplier isCancelled, Author author, Consumer<Outcome> done) {
+        Future<Result<KvResult>> result = leader.send(protocol, shard, call, isCancelled);
+        HttpChanges.follow(author, call, result);
+        result.map(Outcome::of).onSuccess(done::accept);
     }
 
     /** Submits commands in order. The outcomes have the same order. */
-    void submit(int shard, List<CommandCall> calls, Consumer<List<Outcome>> done) {
-        leader.sendAll(protocol, shard, calls, LeaderClient.NEVER_CANCELLED)
-                .onSuccess(
-                        results -> done.accept(results.stream().map(Outcome::of).toList()));
+    void submit(int shard, List<CommandCall> calls, Author author, Consumer<List<Outcome>> done) {
+        Future<List<Result<KvResult>>> results = leader.sendAll(protocol, shard, calls, LeaderClient.NEVER_CANCELLED);
+        HttpChanges.follow(author, calls, results);
+        results.onSuccess(all -> done.accept(all.stream().map(Outcome::of).toList()));
     }
 
     /** Submits a command to all shards concurrently. The outcomes are in the order of the shards. */

@@ -1,10 +1,12 @@
 package dev.ashlar.store.http.command;
 
+import java.util.List;
 import java.util.Set;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
+import io.vertx.core.Promise;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
@@ -18,6 +20,7 @@ import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.api.JsonText;
 import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.audit.AuditLog;
+import dev.ashlar.store.audit.Change;
 import dev.ashlar.store.audit.KeySpan;
 import dev.ashlar.store.http.KeyScope;
 import dev.ashlar.store.http.KeyScopes;
@@ -71,8 +74,16 @@ public class RangeDeletion {
             }
         }
         RangeParts.Submit submit = (shard, part, done) -> commands.submit(shard, part.in(scope.keyspace()), done);
-        new RangeParts(submit, new Reply(request, scope.name(), KeySpan.prefix(prefix)))
-                .delete(prefix, scope.shards(), RouteSupport.idempotencyKey(request));
+        KeySpan range = KeySpan.prefix(prefix);
+        Reply reply = new Reply(request, scope.name(), range);
+        new RangeParts(submit, reply).delete(prefix, scope.shards(), RouteSupport.idempotencyKey(request));
+        // The reply logs the deletion, unless the store stops before.
+        scope.author()
+                .follow(
+                        reply.logged.future(),
+                        done -> done.succeeded()
+                                ? List.of()
+                                : List.of(new Change.RangeDeletion(range, Change.UNKNOWN, Change.UNKNOWN)));
     }
 
     private final class Reply implements RangeParts.Listener {
@@ -80,6 +91,7 @@ public class RangeDeletion {
         private final String keyspace;
         private final KeySpan range;
         private final Actor actor;
+        private final Promise<Void> logged = Promise.promise();
 
         Reply(HttpServerRequest request, String keyspace, KeySpan range) {
             this.request = request;
@@ -91,6 +103,7 @@ public class RangeDeletion {
         @Override
         public void deleted(long keys, boolean atomic) {
             audit.rangeDeleted(actor, keyspace, range, keys);
+            logged.complete();
             calls.json(request, 200, JsonText.object(json -> {
                 json.writeNumberField("deleted", keys);
                 json.writeBooleanField("atomic", atomic);
@@ -102,8 +115,9 @@ public class RangeDeletion {
             // Audit every request that may have deleted keys. A deletion can fail after some of its Raft commands
             // succeeded; the error is then TIMEOUT or INVALID_ARGUMENT. Any other error means that no key was deleted.
             if (problem.code() == ErrorCode.TIMEOUT || problem.code() == ErrorCode.INVALID_ARGUMENT) {
-                audit.rangePerhapsDeleted(actor, keyspace, range);
+                audit.rangeDeleted(actor, keyspace, range, Change.UNKNOWN);
             }
+            logged.complete();
             calls.fail(request, shard, problem);
         }
     }

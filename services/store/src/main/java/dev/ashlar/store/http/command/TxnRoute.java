@@ -82,7 +82,7 @@ public class TxnRoute {
         RouteSupport.fence(request).ifPresent(fence -> Fences.check(fence, shard, shards));
         CommandCall call = new CommandCall(
                 txn, RouteSupport.idempotencyKey(request), RouteSupport.fence(request), scope.keyspace());
-        commands.submit(shard, call, request.response()::closed, outcome -> {
+        commands.submit(shard, call, request.response()::closed, scope.author(), outcome -> {
             switch (outcome) {
                 case Outcome.Failed(ApiException problem) -> calls.fail(request, shard, problem);
                 case Outcome.Applied(KvResult.TxnDone done) ->

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import dev.ashlar.bench.load.ProcessStat;
@@ -43,7 +44,9 @@ record Contestant(String name, TargetName target, Cluster cluster) {
                 AshlarCluster.start(options(old, directory, shards, port), tls).close();
             }
         }
-        AshlarCluster cluster = AshlarCluster.start(kind.equals("native") ? options.ofExecutables() : options, tls);
+        Map<String, String> settings = name.endsWith("-audited") ? Map.of("ASHLAR_AUDIT_CHANGES", "*") : Map.of();
+        AshlarCluster cluster =
+                AshlarCluster.start(kind.equals("native") ? options.ofExecutables() : options, tls, settings);
         return new Contestant(name, target, cluster);
     }
 
