@@ -79,22 +79,21 @@ change_is_logged() {
 
 push_bad_line() {
   local pod
-  eventually 120 "the status is good before the bad line" check_status
   printf '%s\n' 'serviceaccount:shop/typo  wirte@team-a' 'serviceaccount:shop/other  read@team-a' >> "$(overlay_file access)"
   push_access "A bad line, and a good one after it"
   for pod in $stores; do
     within_two_minutes "$pod has the good line" responds 200 other "$pod" keyspaces/team-a/kv/greeting
   done
   status_names_line() {
-    if check_status > "$work/status" 2>&1 || ! grep -iE 'access|wirte' "$work/status"; then cat "$work/status"; return 1; fi
+    if check_status > "$work/status" 2>&1 || ! grep 'line [0-9]* of the file access' "$work/status"; then cat "$work/status"; return 1; fi
   }
-  eventually 30 "ashlar status --check fails, and names the file" status_names_line
+  eventually 30 "ashlar status --check fails, and names the line" status_names_line
   seen "status: $(status_names_line | head -n 1)"
 }
 
 revert_bad_line() {
   local pod
-  revert_access
+  revert_access "A bad line"
   for pod in $stores; do
     within_two_minutes "$pod has lost the good line" responds 403 other "$pod" keyspaces/team-a/kv/greeting
   done
@@ -160,7 +159,7 @@ team_b_comes_and_goes() {
   }
   eventually 60 "both watches of team B get an event" watches_run
 
-  revert_access
+  revert_access "Admit team B"
   for pod in $stores; do within_two_minutes "$pod shuts team B out" responds 403 other "$pod" keyspaces/team-b/kv; done
   for name in http-watch etcd-watch; do
     within_two_minutes "the $name of team B ends" in_pod other "tail -n 3 /tmp/$name.out; [ -e /tmp/$name.ended ]"
@@ -217,6 +216,7 @@ start_in worker watch 'etcdctl --dial-timeout 20s watch --prefix drill/secret/'
 check certificate_logs_in
 check strangers_are_refused
 check change_is_logged
+check eventually 120 "the status is good before the bad line" check_status
 check push_bad_line
 check revert_bad_line
 check deleted_secret_is_revoked

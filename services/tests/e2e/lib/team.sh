@@ -126,12 +126,14 @@ check_status() {
 
 push_access() { # MESSAGE
   push "$1"
-  eventually 120 "the file is synced" access_is_synced
+  eventually 300 "the file is synced" access_is_synced # Argo CD is slow to notice that the API server is back
   synced=$SECONDS
 }
-revert_access() {
-  git -C "$(deployed)" revert --no-commit "$(git -C "$(deployed)" log -1 --format=%H -- "$namespace/access")"
-  push_access "Revert the last change of the access file"
+revert_access() { # MESSAGE: of the commit
+  local commit
+  commit=$(git -C "$(deployed)" log -1 --format=%H --grep "^$1" | not_empty "commit '$1'")
+  git -C "$(deployed)" revert --no-commit "$commit"
+  push_access "Revert: $1"
 }
 access_is_synced() { [ "$(kn get configmap access -o 'jsonpath={.data.access}')" = "$(cat "$(overlay_file access)")" ]; }
 
