@@ -140,6 +140,22 @@ final class Browser implements AutoCloseable {
         eval(found + ".click()");
     }
 
+    /** Clicks with the user's permission to open a tab, and then returns to this page. */
+    void clickAsUser(String selector) {
+        send("Emulation.setFocusEmulationEnabled", Map.of("enabled", true));
+        String click = "document.querySelector(" + quoted(selector) + ").click()";
+        send("Runtime.evaluate", Map.of("expression", click, "userGesture", true));
+        send("Page.bringToFront", Map.of());
+    }
+
+    void deleteCookie(String name, String url) {
+        send("Network.deleteCookies", Map.of("name", name, "url", url));
+    }
+
+    void clearCookies() {
+        send("Network.clearBrowserCookies", Map.of());
+    }
+
     /** Replaces the text of a field by typing. */
     void type(String id, String text) {
         String field = "document.getElementById(" + quoted(id) + ")";

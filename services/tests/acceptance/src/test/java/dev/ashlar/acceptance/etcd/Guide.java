@@ -22,7 +22,7 @@ public final class Guide {
     }
 
     /** The same in another page. */
-    static String block(String page, String beginning) throws IOException {
+    public static String block(String page, String beginning) throws IOException {
         Matcher block = Pattern.compile("```\\w+\n(" + Pattern.quote(beginning) + ".*?)```", Pattern.DOTALL)
                 .matcher(Files.readString(LocalCluster.home().resolve(page)));
         assertThat(block.find()).as("a block that begins with %s", beginning).isTrue();
