@@ -305,7 +305,7 @@ class PeopleGuideTest {
                                 cluster.coordinators().getFirst().ports().url()));
         List<String> command = new ArrayList<>(List.of(Guide.program("OAUTH2_PROXY"), "--cookie-secure=false"));
         Pattern.compile("- (--\\S+)")
-                .matcher(Guide.block(GUIDE, "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: ashlar-login}"))
+                .matcher(Guide.block(GUIDE, "# deployment.yaml"))
                 .results()
                 .map(option -> option.group(1)
                         .replace("/config/config.yaml", config.toString())
