@@ -81,7 +81,7 @@ class LimitedAshlar(Ashlar):
             dict.fromkeys(hosts, "127.0.0.1"),
             ASHLAR_NAME=name,
             ASHLAR_DATA_DIR=self.data / name,
-            ASHLAR_AUTH="off",
+            ASHLAR_AUTH="on" if "ASHLAR_AUTH_TOKENS_FILE" in settings else "off",
             ASHLAR_PEER_PORT=8090 + offset,
             QUARKUS_HTTP_PORT=8080 + offset,
             QUARKUS_MANAGEMENT_PORT=9000 + offset,

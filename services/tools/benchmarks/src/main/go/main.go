@@ -30,6 +30,8 @@ var (
 	name       = flag.String("workload", "put", "fill, churn, or a workload of docs/benchmarks.md")
 	endpoints  = flag.String("endpoints", "", "host:port of each server, separated by commas")
 	ca         = flag.String("ca", "", "use TLS, and trust the CA in this file")
+	token      = flag.String("token", "", "the bearer token, and the password for etcd's API")
+	keysPath   = flag.String("keys-path", "/v1/kv/", "the path of the keys in the HTTP API")
 	clients    = flag.Int("clients", 64, "requests in flight; for the workload watch, the watchers")
 	rate       = flag.Int("rate", 0, "requests of all clients in a second; 0 for a closed loop")
 	keys       = flag.Int("keys", 20000, "number of keys")

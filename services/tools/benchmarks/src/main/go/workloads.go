@@ -72,7 +72,11 @@ func newWorkload(name string, servers []string) *workload {
 }
 
 func connect(server string) *clientv3.Client {
-	client, err := clientv3.New(clientv3.Config{Endpoints: []string{server}, TLS: secure})
+	config := clientv3.Config{Endpoints: []string{server}, TLS: secure}
+	if *token != "" {
+		config.Username, config.Password = "any", *token
+	}
+	client, err := clientv3.New(config)
 	must(err)
 	return client
 }
@@ -224,12 +228,15 @@ func httpRequest(server, method, header string) request {
 		connection = tls.Client(connection, secure)
 	}
 	responses, body := bufio.NewReader(connection), ""
+	if *token != "" {
+		header += "Authorization: Bearer " + *token + "\r\n"
+	}
 	if method == http.MethodPut {
 		body = randomText(*valueBytes)
 		header += fmt.Sprintf("Content-Length: %d\r\n", len(body))
 	}
 	return func(key int) error {
-		_, err := fmt.Fprintf(connection, "%s /v1/kv/%s HTTP/1.1\r\nHost: %s\r\n%s\r\n%s", method, keyName(key), server, header, body)
+		_, err := fmt.Fprintf(connection, "%s %s%s HTTP/1.1\r\nHost: %s\r\n%s\r\n%s", method, *keysPath, keyName(key), server, header, body)
 		must(err)
 		response, err := http.ReadResponse(responses, nil)
 		must(err)
