@@ -47,7 +47,7 @@ recover: ## AT=2027-01-31T14:05:09Z or AT=latest: make a backup of that time fro
 	@bin/rollout recover "$(AT)" "$(TIMELINE)" "$(EXCLUDE)" "$(DISK)"
 verify-backup: ## OVERLAY=FOLDER: verify the backup of a stopped cluster, before its claims are deleted for a restore
 	@bin/rollout verify-backup
-keyspace: ## NAME=team-a: one more etcd keyspace in this cluster (QUOTA=128MiB, RATE=500, RETENTION=1h)
+keyspace: ## NAME=team-a: one more etcd keyspace (FOR=shop/api, QUOTA=128MiB, RATE=500, RETENTION=1h, REMOVE=1)
 	@bin/keyspace "$(NAME)" "$(QUOTA)" "$(RATE)" "$(RETENTION)"
 cluster: ## NAME=staging: one more cluster from this repository, in clusters/NAME
 	@bin/cluster "$(NAME)"

@@ -144,7 +144,8 @@ def main() -> None:
             for workload in options.workloads:
                 is_get = workload.endswith("get")
                 variants = [load(workload, token) for token in (("static", "login") if is_get else ("quiet", "noisy"))]
-                compare(cluster, f"`{workload}` with {'a login' if is_get else 'the change log'}", options.rounds, variants)
+                name = f"`{workload}` with {'a login' if is_get else 'the change log'}"
+                compare(cluster, name, options.rounds, variants)
                 log = cluster.log("store-0").read_bytes()
                 if not is_get and (b"keyspace=noisy key=" not in log or b"audit=lines_lost" in log):
                     sys.exit("The change log has lost lines, so its cost is not measured.")

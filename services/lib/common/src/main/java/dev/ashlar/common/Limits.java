@@ -270,16 +270,16 @@ public final class Limits {
     public static final int TOKEN_CHARS_MAX = 8_192;
 
     /**
-     * Tokens that a process is verifying, or has refused in the last two seconds. Beyond it:
-     * {@code too_many_requests} for further new tokens.
+     * Tokens that a process is verifying or whose signature it has just refused, and also the requests that wait for a
+     * verification. Twice as many for addresses that have logged in. Beyond it: {@code too_many_requests} for new tokens.
      */
     public static final int VERIFICATIONS_MAX = 1_024;
 
-    /** The share of {@link #VERIFICATIONS_MAX} for one client address. */
+    /** The share of those tokens for one client address. */
     public static final int VERIFICATIONS_PER_ADDRESS_MAX = 32;
 
-    /** Requests that wait for the verification of their token. Beyond it: {@code too_many_requests}. */
-    public static final int WAITING_LOGINS_MAX = 4_096;
+    /** The share of those requests for one client address. */
+    public static final int WAITING_LOGINS_PER_ADDRESS_MAX = 256;
 
     /**
      * Memory for verified tokens, in bytes, and at most 1/32 of the heap. Beyond it, the least recently used tokens must

@@ -93,8 +93,8 @@ public class AccessRoute {
     }
 
     /**
-     * Whether a request can skip the access filter: authentication is off, or its connection has already authenticated
-     * with the same bearer token, which has the needed permission. See {@link AccessFilter#passesAgain}.
+     * Whether a request can skip the access filter: authentication is off, or its token has the needed permission
+     * and is already known, as a login or from this connection. See {@link AccessFilter#passesAgain}.
      */
     public boolean passesAgain(Channel channel, Optional<String> authorization, Permission need) {
         return filter.passesAgain(channel, authorization, need);

@@ -38,6 +38,8 @@ import dev.ashlar.store.etcd.metrics.KeyspaceMetrics;
 public class EtcdPort {
     private static final Logger LOG = Logger.getLogger(EtcdPort.class);
     private static final long WAIT_S = 10;
+    /** For HTTP/1.1, as for HTTP/2. Vert.x's default of 8 KiB would not hold the longest token. */
+    private static final int HEADERS_BYTES_MAX = 16 << 10;
 
     private final Vertx vertx;
     private final StoreConfig config;
@@ -98,6 +100,7 @@ public class EtcdPort {
         HttpServerOptions options = new HttpServerOptions()
                 .setHost(ConfigProvider.getConfig().getValue("quarkus.http.host", String.class))
                 .setPort(config.etcdPort())
+                .setMaxHeaderSize(HEADERS_BYTES_MAX)
                 .setTcpNoDelay(true);
         access.certificates().ifPresent(certificates -> certificates.serveApi(options.setSsl(true)));
         config.etcdClientCaFile().ifPresent(file -> askForCertificates(options, Path.of(file)));

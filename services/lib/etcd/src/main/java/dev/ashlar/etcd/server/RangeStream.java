@@ -77,8 +77,9 @@ final class RangeStream {
     }
 
     private void next(RangeRequest rest) {
-        if (!calls.isPermitted()) {
-            ended.tryFail(EtcdError.PERMISSION_DENIED.exception());
+        Optional<EtcdError> refusal = calls.refusal();
+        if (refusal.isPresent()) {
+            ended.tryFail(refusal.get().exception());
             return;
         }
         boolean isShort = revision == 0 && (rest.getLimit() == 0 || rest.getLimit() > FIRST_KEYS);

@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.server;
 
+import java.util.Optional;
 import java.util.function.Predicate;
 
 import com.google.protobuf.ByteString;
@@ -49,13 +50,14 @@ final class SubCalls {
         backend.permit(caller, call);
     }
 
-    /** Whether the client may still make its call. */
-    boolean isPermitted() {
+    /** Why the client may no longer make its call, if so. After {@code invalid auth token}, a client logs in again. */
+    Optional<EtcdError> refusal() {
         try {
             permit();
-            return true;
+            return Optional.empty();
         } catch (EtcdException refused) {
-            return false;
+            return Optional.of(
+                    refused.error() == EtcdError.INVALID_TOKEN ? refused.error() : EtcdError.PERMISSION_DENIED);
         }
     }
 
@@ -94,8 +96,9 @@ final class SubCalls {
         WatchStream watch = new WatchStream(backend, backend.load(), vertx.getOrCreateContext(), new WatchStream.Out() {
             @Override
             public void send(WatchResponse answer) {
-                if (answer.getCanceled() && !isPermitted()) {
-                    ended.tryFail(EtcdError.PERMISSION_DENIED.exception());
+                Optional<EtcdError> refusal = answer.getCanceled() ? refusal() : Optional.empty();
+                if (refusal.isPresent()) {
+                    ended.tryFail(refusal.get().exception());
                 } else if (answer.getCreated() && answer.getCanceled()) {
                     ended.tryFail(EtcdError.TOO_MANY_REQUESTS.exception());
                 } else if (answer.getCanceled()) {

@@ -45,9 +45,8 @@ public final class Authenticator {
     }
 
     /**
-     * Returns the error for a token that failed its verification, and counts an invalid one as a failed login. A valid
-     * JWT is never throttled, since nobody can guess its signature. So a renewed token also works from an address that
-     * it shares with a bad client.
+     * Returns the error for a token that failed its verification, and counts an invalid one as a failed login. Failed
+     * logins never throttle a valid JWT, since nobody can guess its signature. Its verification has limits of its own.
      */
     public ApiException refuse(String address, Verdict.Refusal refusal) {
         if (refusal.reason() == Verdict.Reason.INVALID) {

@@ -18,18 +18,22 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.cluster.ClusterView;
 
 /**
- * The mounted file {@code access}, with its current {@link AccessList}. A file that is missing or unreadable grants
- * nothing: keeping the previous list would keep a team in whose line has been reverted. Thread-safe.
+ * The mounted file {@code access}, with its current {@link AccessList}. A file that is missing, or stays unreadable,
+ * grants nothing: keeping the previous list would let a team stay whose line has been reverted. Thread-safe.
  */
 public final class AccessFile {
     private static final Logger LOG = LoggerFactory.getLogger(AccessFile.class);
     private static final int PROBLEMS_SHOWN_MAX = 3;
+    /** Failed reloads in a row that keep the list, so that a brief lack of file descriptors ends no watch. */
+    static final int FAILURES_TOLERATED = 30;
 
     private final Path path;
     private final Map<AccessList.Kind, String> unsupported;
     private volatile AccessList list;
     /** The contents that {@link #list} was parsed from; null while the file cannot be read. */
     private byte[] contents;
+
+    private int failures;
 
     /**
      * Loads the file.
@@ -55,11 +59,15 @@ public final class AccessFile {
     synchronized void reload() {
         try {
             byte[] now = read();
+            failures = 0;
             if (!Arrays.equals(now, contents)) {
                 contents = now;
                 replace(AccessList.parse(new String(now, StandardCharsets.UTF_8), unsupported));
             }
         } catch (IOException unreadable) {
+            if (contents != null && !(unreadable instanceof NoSuchFileException) && ++failures <= FAILURES_TOLERATED) {
+                return;
+            }
             contents = null;
             AccessList empty =
                     AccessList.unusable("the file access cannot be read, so nobody logs in by it: " + unreadable);

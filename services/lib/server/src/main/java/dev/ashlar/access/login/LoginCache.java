@@ -1,6 +1,8 @@
 package dev.ashlar.access.login;
 
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,8 +13,8 @@ import dev.ashlar.access.token.Token;
 
 /**
  * Bounded cache of verified tokens. An open stream ends when its token leaves the cache, so a valid token stays until
- * the memory is needed. Then tokens without a line go first, and after them the least recently used. Thread-safe; a
- * lookup takes no lock.
+ * the memory is needed. Then tokens without a line go first, and after them the least recently used of the names
+ * that have the most, so that one team cannot displace the others. Thread-safe; a lookup takes no lock.
  */
 final class LoginCache {
     /** Estimated heap usage of an entry without its strings, and of one string without its characters. */
@@ -49,7 +51,7 @@ final class LoginCache {
         }
     }
 
-    private record Candidate(TokenText text, boolean hasGrants, long usedMs) {}
+    private record Candidate(TokenText text, Token token, long usedMs) {}
 
     private final Map<TokenText, Entry> entries = new ConcurrentHashMap<>();
     private final long bytesMax;
@@ -83,13 +85,21 @@ final class LoginCache {
     }
 
     private void evict(AccessList list, long downToBytes) {
-        List<Candidate> candidates = entries.entrySet().stream()
-                .map(each -> new Candidate(
-                        each.getKey(), each.getValue().token(list).orElseThrow().hasGrants(), each.getValue().usedMs))
-                .sorted(Comparator.comparing(Candidate::hasGrants).thenComparingLong(Candidate::usedMs))
-                .toList();
-        for (int i = 0; i < candidates.size() && bytes > downToBytes; i++) {
-            remove(candidates.get(i).text());
+        List<Candidate> candidates = new ArrayList<>();
+        entries.forEach((text, entry) ->
+                candidates.add(new Candidate(text, entry.token(list).orElseThrow(), entry.usedMs)));
+        candidates.sort(Comparator.comparingLong(Candidate::usedMs).reversed());
+        // A token's rank is 1 for the most recently used of its name, 2 for the next, and so on.
+        Map<String, Integer> counts = new HashMap<>();
+        Map<TokenText, Integer> ranks = new HashMap<>();
+        for (Candidate each : candidates) {
+            ranks.put(
+                    each.text(),
+                    each.token().hasGrants() ? counts.merge(each.token().name(), 1, Integer::sum) : Integer.MAX_VALUE);
+        }
+        candidates.sort(Comparator.comparing(each -> ranks.get(each.text())));
+        while (bytes > downToBytes && !candidates.isEmpty()) {
+            remove(candidates.removeLast().text());
         }
     }
 

@@ -116,7 +116,9 @@ public final class Logins implements AutoCloseable {
                 }
             }
         }
-        verifications.end(key, verdict, nowMs);
+        boolean hasRole =
+                cache.find(key, file.list(), nowMs).filter(Token::hasGrants).isPresent();
+        verifications.end(key, verdict, hasRole, nowMs);
     }
 
     private Optional<Refusal> count(Verdict verdict) {

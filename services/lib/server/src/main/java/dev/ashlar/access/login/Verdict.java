@@ -13,7 +13,7 @@ public sealed interface Verdict {
      * @param name the subject as the file {@code access} names it, such as {@code serviceaccount:shop/api}
      * @param groups the subject's groups in the same form, such as {@code group:team-a}
      * @param isStillValid whether the issuer still stands behind the token, given the milliseconds since its last use.
-     *     Called every few seconds for as long as the token is cached, and must not block
+     *     Called every second for as long as the token is cached, and must not wait for the issuer
      */
     record Identity(String name, List<String> groups, long expiresAtMs, LongPredicate isStillValid)
             implements Verdict {}
@@ -22,12 +22,18 @@ public sealed interface Verdict {
      * The refusal of a token.
      *
      * @param message tells the client why; never contains a part of the token
+     * @param wasCostly whether the refusal took the check of a signature or a request to the API server
      */
-    record Refusal(Reason reason, String message) implements Verdict {}
+    record Refusal(Reason reason, String message, boolean wasCostly) implements Verdict {
+        public Refusal costly() {
+            return new Refusal(reason, message, true);
+        }
+    }
 
     /** Why a token is refused. Only {@link #INVALID} counts as a failed login. */
     enum Reason {
         INVALID(ErrorCode.UNAUTHENTICATED),
+        /** The token has expired, or is not valid yet. */
         EXPIRED(ErrorCode.UNAUTHENTICATED),
         FORBIDDEN(ErrorCode.FORBIDDEN),
         OVERLOADED(ErrorCode.TOO_MANY_REQUESTS),
@@ -44,7 +50,7 @@ public sealed interface Verdict {
         }
 
         public Refusal because(String message) {
-            return new Refusal(this, message);
+            return new Refusal(this, message, false);
         }
     }
 }

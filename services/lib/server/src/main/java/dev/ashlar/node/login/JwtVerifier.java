@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
 import org.jose4j.jwk.JsonWebKey;
@@ -24,6 +25,7 @@ import org.jose4j.lang.JoseException;
 
 import dev.ashlar.access.login.Verdict;
 import dev.ashlar.access.login.Verdict.Reason;
+import dev.ashlar.access.login.Verdict.Refusal;
 import dev.ashlar.access.login.Verifier;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -98,49 +100,92 @@ final class JwtVerifier implements Verifier {
                     "the token's issuer is neither this Kubernetes cluster nor ASHLAR_OIDC_ISSUER"));
         }
         Issuer issuer = trusted.get();
-        return withKnownKeys(token, issuer)
-                .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> issuer.keys()
-                        .refresh()
-                        .thenApplyAsync(_ -> withKnownKeys(token, issuer).orElseGet(() -> unknownKey(issuer)), thread));
-    }
-
-    private static Verdict unknownKey(Issuer issuer) {
-        return issuer.keys().mayBeOutdated()
-                ? Reason.UNAVAILABLE.because(
-                        "the signing keys of " + issuer.keys().owner()
-                                + " cannot be fetched, and no known key matches the token. Nothing was changed")
-                : Reason.INVALID.because(
-                        "the token is not signed with a key of " + issuer.keys().owner());
-    }
-
-    /** Returns the verdict, or empty if no known key of the issuer has signed the token. */
-    private Optional<Verdict> withKnownKeys(Unverified token, Issuer issuer) {
         try {
-            NumericDate expiry = token.claims().getExpirationTime();
-            if (expiry == null) {
-                return Optional.of(Reason.INVALID.because("the token has no expiry"));
-            }
-            // Check this before the signature, since the key of an old token may be gone, and it is no failed login.
-            long expiresAtMs = expiry.getValueInMillis();
-            if (expiresAtMs <= clockMs.getAsLong()) {
-                return Optional.of(Reason.EXPIRED.because("the token has expired; get a new one"));
-            }
-            List<JsonWebKey> candidates = new VerificationJwkSelector()
-                    .selectList(token.signature(), issuer.keys().all());
-            for (JsonWebKey candidate : candidates.subList(0, Math.min(candidates.size(), CANDIDATES_MAX))) {
-                Optional<Verdict> verdict = withKey(token, issuer, candidate.getKey(), expiresAtMs);
-                if (verdict.isPresent()) {
-                    return verdict;
-                }
-            }
-            return Optional.empty();
-        } catch (JoseException | MalformedClaimException | RuntimeException malformed) {
-            return Optional.of(MALFORMED);
+            Optional<Verdict> refusal = precheck(token.claims(), issuer);
+            return refusal.isPresent() ? completedFuture(refusal.get()) : verifySignature(token, issuer);
+        } catch (MalformedClaimException | RuntimeException malformed) {
+            return completedFuture(MALFORMED);
         }
     }
 
-    private Optional<Verdict> withKey(Unverified token, Issuer issuer, Key key, long expiresAtMs) {
+    /**
+     * Refuses the mistakes of honest clients before the signature is checked, which is cheaper. The key of an expired token
+     * may also be gone, and would make it count as a failed login. {@link #withKey} checks the claims again.
+     */
+    private Optional<Verdict> precheck(JwtClaims claims, Issuer issuer) throws MalformedClaimException {
+        long nowMs = clockMs.getAsLong();
+        if (claims.getExpirationTime() == null) {
+            return Optional.of(Reason.INVALID.because("the token has no expiry"));
+        }
+        if (claims.getExpirationTime().getValueInMillis() <= nowMs) {
+            return Optional.of(Reason.EXPIRED.because("the token has expired; get a new one"));
+        }
+        if (claims.getNotBefore() != null && claims.getNotBefore().getValue() > nowMs / 1_000 + CLOCK_SKEW_S) {
+            return Optional.of(
+                    Reason.EXPIRED.because("the token is not valid yet; compare the clocks of its issuer and Ashlar"));
+        }
+        if (claims.getAudience().stream().noneMatch(issuer.audiences()::contains)) {
+            return Optional.of(
+                    Reason.INVALID.because("the token's audience must be " + String.join(" or ", issuer.audiences())));
+        }
+        return Optional.empty();
+    }
+
+    private CompletableFuture<Verdict> verifySignature(Unverified token, Issuer issuer) {
+        List<Key> tried = candidates(token, issuer);
+        Optional<Verdict> verdict = withKeys(token, issuer, tried);
+        if (verdict.isPresent()) {
+            return completedFuture(verdict.get());
+        }
+        return issuer.keys()
+                .refresh()
+                .thenApplyAsync(
+                        isFresh -> {
+                            List<Key> now = candidates(token, issuer);
+                            return withKeys(
+                                            token,
+                                            issuer,
+                                            now.stream()
+                                                    .filter(key -> !tried.contains(key))
+                                                    .toList())
+                                    .orElseGet(() -> {
+                                        boolean isKeyKnown = !now.isEmpty()
+                                                && token.signature().getKeyIdHeaderValue() != null;
+                                        String owner = issuer.keys().owner();
+                                        Refusal refusal = isFresh || isKeyKnown
+                                                ? Reason.INVALID.because(
+                                                        "the token is not signed with a key of " + owner)
+                                                : Reason.UNAVAILABLE.because(
+                                                        "no known key of " + owner
+                                                                + " matches the token, and its keys cannot be fetched right now. Nothing was changed; try again in ten seconds");
+                                        return now.isEmpty() ? refusal : refusal.costly();
+                                    });
+                        },
+                        thread);
+    }
+
+    /** The issuer's keys that match the token's algorithm and key ID. */
+    private static List<Key> candidates(Unverified token, Issuer issuer) {
+        try {
+            return new VerificationJwkSelector()
+                    .selectList(token.signature(), issuer.keys().all()).stream()
+                            .limit(CANDIDATES_MAX)
+                            .<Key>map(JsonWebKey::getKey)
+                            .toList();
+        } catch (JoseException malformed) {
+            return List.of();
+        }
+    }
+
+    /** Returns the verdict, or empty if none of the keys has signed the token. */
+    private Optional<Verdict> withKeys(Unverified token, Issuer issuer, List<Key> keys) {
+        return keys.stream()
+                .flatMap(key -> withKey(token, issuer, key).stream())
+                .findFirst()
+                .map(verdict -> verdict instanceof Refusal refusal ? refusal.costly() : verdict);
+    }
+
+    private Optional<Verdict> withKey(Unverified token, Issuer issuer, Key key) {
         try {
             JwtClaims claims = new JwtConsumerBuilder()
                     .setJwsAlgorithmConstraints(ConstraintType.PERMIT, ALGORITHMS.toArray(String[]::new))
@@ -152,29 +197,21 @@ final class JwtVerifier implements Verifier {
                     .setAllowedClockSkewInSeconds(CLOCK_SKEW_S)
                     .build()
                     .processToClaims(token.text());
+            long expiresAtMs = claims.getExpirationTime().getValueInMillis();
             return Optional.of(
                     issuer.subjects().of(claims, expiresAtMs, _ -> issuer.keys().has(key)));
         } catch (InvalidJwtException refused) {
-            if (refused.hasErrorCode(ErrorCodes.SIGNATURE_INVALID)) {
-                return Optional.empty();
-            }
-            if (refused.hasErrorCode(ErrorCodes.AUDIENCE_INVALID)
-                    || refused.hasErrorCode(ErrorCodes.AUDIENCE_MISSING)) {
-                return Optional.of(Reason.INVALID.because(
-                        "the token's audience must be " + String.join(" or ", issuer.audiences())));
-            }
-            return Optional.of(
-                    refused.hasErrorCode(ErrorCodes.NOT_YET_VALID)
-                            ? Reason.INVALID.because(
-                                    "the token is not valid yet; compare the clocks of its issuer and Ashlar")
-                            : MALFORMED);
+            return refused.hasErrorCode(ErrorCodes.SIGNATURE_INVALID) ? Optional.empty() : Optional.of(MALFORMED);
+        } catch (MalformedClaimException malformed) {
+            return Optional.of(MALFORMED);
         }
     }
 
     @Override
     public List<String> warnings() {
-        return issuers.stream()
-                .flatMap(issuer -> issuer.keys().warning().stream())
+        return Stream.concat(
+                        issuers.stream().flatMap(issuer -> issuer.keys().warning().stream()),
+                        secrets.flatMap(SecretTokens::warning).stream())
                 .toList();
     }
 

@@ -3,7 +3,6 @@ package dev.ashlar.node.login;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -76,7 +75,7 @@ public final class LoginSetup {
             Vertx vertx,
             Map<String, String> environment,
             LongSupplier clockMs) {
-        SavedState saved = new SavedState(settings.authCacheDir().map(LoginSetup::privateDirectory));
+        SavedState saved = SavedState.in(settings.authCacheDir());
         Map<Kind, String> unsupported = new EnumMap<>(Kind.class);
         List<Issuer> issuers = new ArrayList<>();
 
@@ -119,16 +118,5 @@ public final class LoginSetup {
         Optional<SecretTokens> secrets =
                 kubernetes.map(cluster -> new SecretTokens(cluster, file::has, saved, clockMs));
         return new Logins(file, new JwtVerifier(issuers, secrets, clockMs), clockMs);
-    }
-
-    private static Path privateDirectory(String name) {
-        try {
-            Path directory = Files.createDirectories(Path.of(name));
-            // This also fails if the directory belongs to another user.
-            return Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-        } catch (IOException unusable) {
-            throw new StartRefusedException(
-                    "ASHLAR_AUTH_CACHE_DIR must be a directory of its own that this process can create: " + unusable);
-        }
     }
 }

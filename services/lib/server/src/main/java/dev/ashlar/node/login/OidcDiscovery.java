@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +26,7 @@ import io.vertx.core.net.SocketAddress;
 
 import dev.ashlar.access.filter.Origins;
 
-/** Fetches the keys of an OIDC provider, at the address in its discovery document. Follows no redirect. Blocks. */
+/** Fetches the keys of an OIDC provider, at the address in its discovery document. Follows no redirect. Blocks, and belongs to one thread. */
 final class OidcDiscovery implements SigningKeys.Source {
     private static final int TIMEOUT_MS = 3_000;
     private static final int BODY_BYTES_MAX = 1 << 20;
@@ -34,6 +36,10 @@ final class OidcDiscovery implements SigningKeys.Source {
     private final String issuer;
     private final Optional<String> caFile;
     private final ObjectMapper json = new ObjectMapper();
+    private HttpClient client;
+    private String ca = "";
+    /** Whether a request of the client has timed out, and may still hold its connection. */
+    private boolean isStuck;
 
     OidcDiscovery(Vertx vertx, String issuer, Optional<String> caFile) {
         this.vertx = vertx;
@@ -56,13 +62,10 @@ final class OidcDiscovery implements SigningKeys.Source {
 
     @Override
     public String fetch() throws IOException, InterruptedException {
-        HttpClientOptions options = new HttpClientOptions().setConnectTimeout(TIMEOUT_MS);
-        // Each fetch has a new client, which reads the CA again.
-        caFile.ifPresent(file -> options.setTrustOptions(new PemTrustOptions().addCertPath(file)));
-        HttpClient client = vertx.createHttpClient(options);
+        connect();
         try {
-            JsonNode document = json.readTree(
-                    get(client, URI.create(issuer.replaceFirst("/$", "") + "/.well-known/openid-configuration")));
+            JsonNode document =
+                    json.readTree(get(URI.create(issuer.replaceFirst("/$", "") + "/.well-known/openid-configuration")));
             String stated = document.path("issuer").asText();
             if (!stated.equals(issuer)) {
                 throw new IOException("its discovery document names the issuer '" + stated
@@ -71,15 +74,37 @@ final class OidcDiscovery implements SigningKeys.Source {
             URI keys = secureUrl(document.path("jwks_uri").asText())
                     .filter(url -> url.getScheme().equals("https") || issuer.startsWith("http:"))
                     .orElseThrow(() -> new IOException("its discovery document has no jwks_uri with https"));
-            return get(client, keys);
+            return get(keys);
         } catch (JsonProcessingException malformed) {
             throw new IOException("its discovery document is not JSON", malformed);
-        } finally {
-            var unused = client.close();
         }
     }
 
-    private static String get(HttpClient client, URI url) throws IOException, InterruptedException {
+    /** Creates the client, unless there is one for the current CAs. Loading them takes time on an event loop. */
+    private void connect() throws IOException {
+        String current = caFile.isPresent() ? readCa(caFile.get()) : "";
+        if (client == null || isStuck || !current.equals(ca)) {
+            if (client != null) {
+                var unused = client.close();
+            }
+            HttpClientOptions options =
+                    new HttpClientOptions().setConnectTimeout(TIMEOUT_MS).setKeepAlive(false);
+            caFile.ifPresent(_ -> options.setTrustOptions(new PemTrustOptions().addCertValue(Buffer.buffer(current))));
+            client = vertx.createHttpClient(options);
+            ca = current;
+            isStuck = false;
+        }
+    }
+
+    private static String readCa(String file) throws IOException {
+        try {
+            return Files.readString(Path.of(file));
+        } catch (IOException unreadable) {
+            throw new IOException("ASHLAR_OIDC_CA_FILE cannot be read: " + unreadable, unreadable);
+        }
+    }
+
+    private String get(URI url) throws IOException, InterruptedException {
         // Resolve the name on this thread, since Vert.x would block an event loop with it.
         InetAddress[] addresses = InetAddress.getAllByName(url.getHost());
         Throwable failure = null;
@@ -97,6 +122,7 @@ final class OidcDiscovery implements SigningKeys.Source {
             } catch (ExecutionException failed) {
                 failure = failure == null ? failed.getCause() : failure;
             } catch (TimeoutException late) {
+                isStuck = true;
                 failure = failure == null ? new IOException("no response in time", late) : failure;
             }
         }

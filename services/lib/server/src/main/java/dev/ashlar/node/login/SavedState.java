@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 
 import org.slf4j.Logger;
@@ -16,6 +17,23 @@ import org.slf4j.LoggerFactory;
  */
 record SavedState(Optional<Path> directory) {
     private static final Logger LOG = LoggerFactory.getLogger(SavedState.class);
+
+    /** Creates the directory, for this user alone. Without a usable directory, nothing is saved. */
+    static SavedState in(Optional<String> name) {
+        try {
+            if (name.isPresent()) {
+                Path directory = Files.createDirectories(Path.of(name.get()));
+                // This also fails if the directory belongs to another user.
+                Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+            }
+            return new SavedState(name.map(Path::of));
+        } catch (IOException unusable) {
+            LOG.warn(
+                    "ASHLAR_AUTH_CACHE_DIR cannot be used, so logins need their issuer after a restart: {}",
+                    unusable.toString());
+            return new SavedState(Optional.empty());
+        }
+    }
 
     /** Returns the contents of a file; empty if there is none. */
     String read(String name) {

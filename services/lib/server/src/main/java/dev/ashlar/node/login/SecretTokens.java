@@ -1,7 +1,9 @@
 package dev.ashlar.node.login;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,12 +16,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import dev.ashlar.access.login.AccessList.Kind;
 import dev.ashlar.access.login.Verdict;
 import dev.ashlar.access.login.Verdict.Identity;
 import dev.ashlar.access.login.Verdict.Reason;
+import dev.ashlar.access.login.Verdict.Refusal;
 import dev.ashlar.access.token.TokenTable;
 import dev.ashlar.common.Limits;
 
@@ -29,8 +36,10 @@ import dev.ashlar.common.Limits;
  *
  * <ol>
  *   <li>A token is reviewed only if it claims a name that has a line. The name that counts is the one in the response.
- *   <li>It is reviewed again each minute, until it has been unused for an hour.
- *   <li>Only a 401 revokes it. While the API server fails, a token that passed its last review keeps working.
+ *   <li>It is reviewed again each minute, and every ten seconds after a failure.
+ *   <li>Only a 401 revokes it. While the API server fails, a token that passed its last review keeps working, also across
+ *       a restart.
+ *   <li>A token is forgotten when it loses its line or is unused for an hour, since its revocation would go unnoticed.
  * </ol>
  *
  * <p>Thread-safe.
@@ -39,6 +48,11 @@ final class SecretTokens implements AutoCloseable {
     static final String ISSUER = "kubernetes/serviceaccount";
     static final long REVIEW_EVERY_MS = 60_000;
     static final long IDLE_MS = 3_600_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(SecretTokens.class);
+    private static final long RETRY_MS = 10_000;
+    /** Resolution of the saved times of use, which limits how often the file is written. */
+    private static final long SAVE_EVERY_MS = 600_000;
 
     /** How long a request waits for the review of a token that passed its last one, and of any other token. */
     private static final long KNOWN_WAIT_MS = 1_000;
@@ -64,8 +78,15 @@ final class SecretTokens implements AutoCloseable {
             TimeUnit.MINUTES,
             new ArrayBlockingQueue<>(Limits.VERIFICATIONS_MAX),
             Thread.ofPlatform().daemon().name("ashlar-review").factory());
-    /** The names of the tokens that passed their last review, by the token's SHA-256. Read without the lock. */
-    private final Map<String, String> passed = new ConcurrentHashMap<>();
+    /** The tokens that passed their last review, by their SHA-256. Read without the lock. */
+    private final Map<String, Passed> passed = new ConcurrentHashMap<>();
+
+    private volatile Optional<Failure> failure = Optional.empty();
+
+    /** @param inUseMs when the token was last known to be in use, and so under review */
+    private record Passed(String name, long inUseMs) {}
+
+    private record Failure(String cause, long atMs) {}
 
     /** @param hasLine whether the file {@code access} has a name */
     SecretTokens(Reviewer reviewer, Predicate<String> hasLine, SavedState saved, LongSupplier clockMs) {
@@ -77,8 +98,8 @@ final class SecretTokens implements AutoCloseable {
         saved.read(FILE)
                 .lines()
                 .map(line -> line.split(" ", -1))
-                .filter(fields -> fields.length == 2)
-                .forEach(fields -> passed.put(fields[0], fields[1]));
+                .filter(fields -> fields.length == 3 && fields[2].matches("\\d{1,18}"))
+                .forEach(fields -> passed.put(fields[0], new Passed(fields[1], Long.parseLong(fields[2]))));
     }
 
     /** @param claimedUser the token's unverified claim {@code sub} */
@@ -92,17 +113,27 @@ final class SecretTokens implements AutoCloseable {
         Login login = new Login(token);
         return login.review()
                 .completeOnTimeout(
-                        false, passed.containsKey(login.hash) ? KNOWN_WAIT_MS : WAIT_MS, TimeUnit.MILLISECONDS)
+                        false, nameOf(login.hash).isPresent() ? KNOWN_WAIT_MS : WAIT_MS, TimeUnit.MILLISECONDS)
                 .thenApply(isAnswered -> {
-                    String name = passed.get(login.hash);
-                    if (name != null) {
-                        return new Identity(name, List.of(), Long.MAX_VALUE, login);
+                    Optional<String> name = nameOf(login.hash);
+                    if (name.isPresent()) {
+                        return new Identity(name.get(), List.of(), Long.MAX_VALUE, login);
                     }
-                    return isAnswered
+                    Refusal refusal = isAnswered
                             ? Reason.INVALID.because("Kubernetes does not accept the token; its Secret may be deleted")
                             : Reason.UNAVAILABLE.because("Kubernetes' API server did not confirm the token, and this"
-                                    + " process has not seen it before. Nothing was changed");
+                                    + " process has not seen it in the last hour. Nothing was changed");
+                    return refusal.costly();
                 });
+    }
+
+    /** The name of a token that passed its last review and has been in use since. */
+    private Optional<String> nameOf(String hash) {
+        return Optional.ofNullable(passed.get(hash)).filter(this::isRecent).map(Passed::name);
+    }
+
+    private boolean isRecent(Passed token) {
+        return clockMs.getAsLong() - token.inUseMs() < IDLE_MS;
     }
 
     /** One token in use. It starts its own reviews when the cache of logins asks whether it is still valid. */
@@ -110,7 +141,8 @@ final class SecretTokens implements AutoCloseable {
         private final String token;
         private final String hash;
         private volatile long reviewedMs;
-        private volatile boolean isInReview;
+        /** The time from the last review to the next; unlimited while one is in flight. */
+        private volatile long pauseMs;
 
         Login(String token) {
             this.token = token;
@@ -119,11 +151,13 @@ final class SecretTokens implements AutoCloseable {
 
         @Override
         public boolean test(long idleMs) {
-            String name = passed.get(hash);
-            if (name == null || !hasLine.test(name) || idleMs >= IDLE_MS) {
+            Passed known = passed.get(hash);
+            if (known == null || !hasLine.test(known.name()) || idleMs >= IDLE_MS) {
+                update(hash, _ -> Optional.empty());
                 return false;
             }
-            if (!isInReview && Math.abs(clockMs.getAsLong() - reviewedMs) >= REVIEW_EVERY_MS) {
+            if (Math.abs(clockMs.getAsLong() - reviewedMs) >= pauseMs) {
+                update(hash, name -> name);
                 var unused = review();
             }
             return true;
@@ -132,49 +166,83 @@ final class SecretTokens implements AutoCloseable {
         /** Starts a review. The result says whether the API server has given a definite response. */
         CompletableFuture<Boolean> review() {
             reviewedMs = clockMs.getAsLong();
-            isInReview = true;
+            pauseMs = Long.MAX_VALUE;
             try {
                 return CompletableFuture.supplyAsync(this::reviewNow, threads);
             } catch (RejectedExecutionException full) {
-                isInReview = false;
+                pauseMs = RETRY_MS;
                 return CompletableFuture.completedFuture(false);
             }
         }
 
         private boolean reviewNow() {
             try {
-                record(hash, reviewer.userOf(token).flatMap(Issuer::account).map(Kind.SERVICE_ACCOUNT_SECRET::of));
+                Optional<String> name =
+                        reviewer.userOf(token).flatMap(Issuer::account).map(Kind.SERVICE_ACCOUNT_SECRET::of);
+                update(hash, _ -> name);
+                failure = Optional.empty();
+                pauseMs = REVIEW_EVERY_MS;
                 return true;
-            } catch (IOException unavailable) {
+            } catch (IOException | RuntimeException unavailable) {
+                boolean isNew = warning().isEmpty();
+                // The message of an unexpected exception may quote the token.
+                String cause = unavailable instanceof IOException
+                        ? unavailable.getMessage()
+                        : unavailable.getClass().getName();
+                failure = Optional.of(new Failure(cause, clockMs.getAsLong()));
+                warning().filter(_ -> isNew).ifPresent(LOG::warn);
+                pauseMs = RETRY_MS;
                 return false;
             } catch (InterruptedException stopping) {
                 Thread.currentThread().interrupt();
                 return false;
-            } finally {
-                isInReview = false;
             }
         }
     }
 
-    /** Records the result of a review: the token's name, or empty if it is revoked. */
-    private synchronized void record(String hash, Optional<String> name) {
-        if (name.equals(Optional.ofNullable(passed.get(hash)))) {
+    /** Changes the name of a token, and records that it is in use. An empty name forgets the token. */
+    private synchronized void update(String hash, UnaryOperator<Optional<String>> change) {
+        long nowMs = clockMs.getAsLong();
+        Optional<Passed> before = Optional.ofNullable(passed.get(hash));
+        Optional<String> name = change.apply(before.map(Passed::name));
+        boolean isDue = before.filter(known -> Math.abs(nowMs - known.inUseMs()) >= SAVE_EVERY_MS)
+                .isPresent();
+        if (!isDue && name.equals(before.map(Passed::name))) {
             return;
         }
-        if (name.isPresent() && passed.size() >= Limits.TOKENS_MAX) {
-            // Forget a token of the name that has the most, so that one team cannot displace the others.
-            Map<String, Long> counts =
-                    passed.values().stream().collect(Collectors.groupingBy(each -> each, Collectors.counting()));
-            passed.values()
-                    .remove(Collections.max(counts.entrySet(), Map.Entry.comparingByValue())
-                            .getKey());
+        if (name.isPresent()) {
+            makeRoom();
+            passed.put(hash, new Passed(name.get(), nowMs));
+        } else {
+            passed.remove(hash);
         }
-        passed.compute(hash, (_, _) -> name.orElse(null));
+        passed.values().removeIf(known -> !isRecent(known));
         saved.write(
                 FILE,
                 passed.entrySet().stream()
-                        .map(each -> each.getKey() + " " + each.getValue() + "\n")
+                        .map(each -> each.getKey() + " " + each.getValue().name() + " "
+                                + each.getValue().inUseMs() + "\n")
                         .collect(Collectors.joining()));
+    }
+
+    /** At the limit, forgets a token of the name that has the most, so that one team cannot displace the others. */
+    private void makeRoom() {
+        if (passed.size() >= Limits.TOKENS_MAX) {
+            Collection<List<Passed>> byName = passed.values().stream()
+                    .collect(Collectors.groupingBy(Passed::name))
+                    .values();
+            passed.values()
+                    .remove(Collections.max(byName, Comparator.comparingInt(List::size))
+                            .getFirst());
+        }
+    }
+
+    /** The failure of the last review, if that was within a minute, in the form of the cluster's warnings. */
+    Optional<String> warning() {
+        return failure.filter(last -> clockMs.getAsLong() - last.atMs() < REVIEW_EVERY_MS)
+                .map(last ->
+                        "login_reviews_failing: the API server does not review the tokens of Secrets, so new ones are"
+                                + " refused, and deleted ones keep working: " + last.cause());
     }
 
     @Override

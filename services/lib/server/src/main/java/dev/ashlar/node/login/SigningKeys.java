@@ -26,8 +26,8 @@ import dev.ashlar.common.cluster.ClusterView;
  * The public keys of one issuer.
  *
  * <ol>
- *   <li>They are fetched every five minutes, and every ten seconds after a failure. The previous keys stay in use until
- *       a fetch succeeds, also across a restart.
+ *   <li>They are fetched every five minutes, and every ten seconds after a failure, or every second while there are
+ *       none. The previous keys stay in use until a fetch succeeds, also across a restart.
  *   <li>A token with an unknown key causes a further fetch, at most every ten seconds.
  *   <li>Each issuer has its own thread, so one that hangs does not delay the tokens of another.
  * </ol>
@@ -104,22 +104,27 @@ final class SigningKeys implements AutoCloseable {
     }
 
     private synchronized void tick() {
-        if (Math.abs(clockMs.getAsLong() - fetchedMs) >= (problem.isEmpty() ? REFRESH_MS : RETRY_MS)) {
+        // A new pod may be faster than its NetworkPolicy, and refuses every login until it has keys.
+        long retryMs = keys.all().isEmpty() ? TICK_MS : RETRY_MS;
+        if (Math.abs(clockMs.getAsLong() - fetchedMs) >= (problem.isEmpty() ? REFRESH_MS : retryMs)) {
             startFetch();
         }
     }
 
-    /** Fetches the keys for a token whose key is unknown, unless that was done recently. The future never fails. */
-    synchronized CompletableFuture<Void> refresh() {
-        if (problem.isPresent()) {
-            // The retries are frequent enough, and a request should not wait for an issuer that is known to hang.
-            return CompletableFuture.completedFuture(null);
+    /**
+     * Fetches the keys for a token whose key is unknown, unless that was done recently. The result says whether the keys
+     * have just been fetched. The future never fails.
+     */
+    synchronized CompletableFuture<Boolean> refresh() {
+        // After a failure the retries are frequent enough, and a request should not wait for an issuer that may hang.
+        if (problem.isPresent() || (fetch.isDone() && Math.abs(clockMs.getAsLong() - demandedMs) < RETRY_MS)) {
+            return CompletableFuture.completedFuture(false);
         }
-        if (fetch.isDone() && Math.abs(clockMs.getAsLong() - demandedMs) >= RETRY_MS) {
+        if (fetch.isDone()) {
             demandedMs = clockMs.getAsLong();
             startFetch();
         }
-        return fetch;
+        return fetch.thenApply(_ -> problem.isEmpty());
     }
 
     private synchronized void startFetch() {
@@ -159,11 +164,6 @@ final class SigningKeys implements AutoCloseable {
     /** Whether the issuer still publishes a key. */
     boolean has(Key key) {
         return keys.publicKeys().contains(key);
-    }
-
-    /** Whether the last fetch failed, so that the issuer may have keys that are missing here. */
-    boolean mayBeOutdated() {
-        return problem.isPresent();
     }
 
     String owner() {

@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class LoginsTest {
     private static final String TOKEN = "eyJ.payload." + "s".repeat(100);
     private static final String ANA = "user:ana";
-    private static final Refusal INVALID = Reason.INVALID.because("invalid");
+    private static final Refusal INVALID = Reason.INVALID.because("invalid").costly();
 
     private final AtomicLong nowMs = new AtomicLong(1_000_000);
     private final AtomicInteger verifications = new AtomicInteger();
@@ -162,15 +162,16 @@ class LoginsTest {
     @Test
     void concurrentRequestsShareOneVerificationUpToALimit() {
         Future<Optional<Refusal>> last = null;
-        for (int i = 0; i < Limits.WAITING_LOGINS_MAX; i++) {
+        for (int i = 0; i < Limits.WAITING_LOGINS_PER_ADDRESS_MAX; i++) {
             last = logins.verify(TOKEN, "a");
         }
         assertThat(join(logins.verify(TOKEN, "a"))).contains(Reason.OVERLOADED);
+        assertThat(logIn(TOKEN + "1", "b", identity(ANA))).isEmpty();
 
         verdictOn(TOKEN).complete(identity(ANA));
 
         assertThat(join(last)).isEmpty();
-        assertThat(verifications).hasValue(1);
+        assertThat(verifications).hasValue(2);
         assertThat(logIn(TOKEN + "2", "a", identity(ANA))).isEmpty();
     }
 
@@ -202,6 +203,44 @@ class LoginsTest {
     }
 
     @Test
+    void manyMisconfiguredClientsDoNotKeepOthersAtTheirAddressOut() {
+        for (int i = 0; i < 100; i++) {
+            assertThat(logIn("eyJ.old." + i, "mesh", Reason.EXPIRED.because("expired")))
+                    .contains(Reason.EXPIRED);
+        }
+
+        assertThat(logIn(TOKEN, "mesh", identity(ANA))).isEmpty();
+    }
+
+    @Test
+    void aFloodFromManyAddressesDoesNotStopTheRenewalOfAClientWithARole() {
+        assertThat(logIn(TOKEN, "client", identity(ANA))).isEmpty();
+        assertThat(logIn(TOKEN + "1", "stranger", identity("user:stranger"))).isEmpty();
+
+        for (int i = 0; i < Limits.VERIFICATIONS_MAX; i++) {
+            assertThat(logIn("eyJ.bad." + i, "flood" + i, INVALID)).contains(Reason.INVALID);
+        }
+
+        assertThat(logIn(TOKEN + "2", "client", identity(ANA))).isEmpty();
+        assertThat(logIn(TOKEN + "3", "stranger", identity("user:stranger"))).contains(Reason.OVERLOADED);
+    }
+
+    @Test
+    void anUnreadableFileKeepsItsRolesOnlyBriefly() throws IOException {
+        assertThat(logIn(TOKEN, "a", identity(ANA))).isEmpty();
+
+        Path link = Files.createSymbolicLink(file.resolveSibling("link"), file.getParent());
+        Files.move(link, file, StandardCopyOption.ATOMIC_MOVE);
+        logins.tick();
+
+        assertThat(logins.find(TOKEN).orElseThrow().hasGrants()).isTrue();
+        for (int i = 0; i < AccessFile.FAILURES_TOLERATED; i++) {
+            logins.tick();
+        }
+        assertThat(logins.find(TOKEN).orElseThrow().hasGrants()).isFalse();
+    }
+
+    @Test
     void aFailingVerifierRefusesTheToken() {
         verdictOn(TOKEN).completeExceptionally(new IllegalStateException(TOKEN));
 
@@ -219,10 +258,11 @@ class LoginsTest {
 
     @Test
     void aFullCacheKeepsTheTokensInUseAndPrefersThoseWithALine() {
-        AccessList list = AccessList.parse(ANA + " write", Map.of());
+        AccessList list = AccessList.parse(ANA + " write\nuser:quiet read", Map.of());
         LoginCache cache = new LoginCache(20_000);
         TokenText idle = new TokenText("idle");
         TokenText busy = new TokenText("busy");
+        cache.put(new TokenText("quiet"), identity("user:quiet"), list, 0);
         cache.put(idle, identity(ANA), list, 0);
         cache.put(busy, identity(ANA), list, 0);
 
@@ -236,5 +276,8 @@ class LoginsTest {
         }
 
         assertThat(cache.find(idle, list, 500_000)).isEmpty();
+        assertThat(cache.find(new TokenText("quiet"), list, 500_000))
+                .as("the only token of its name")
+                .isPresent();
     }
 }

@@ -175,7 +175,7 @@ class JwtVerifierTest {
             'exp':9223372036854775807              | INVALID
             'exp':null                             | INVALID
             'nbf':2000000030,'iat':2000000030      | serviceaccount:shop/api
-            'nbf':2000000090                       | INVALID
+            'nbf':2000000090                       | EXPIRED
             'sub':'system:node:node-1'             | INVALID
             'sub':'system:serviceaccount:shop:a:b' | INVALID
             'sub':null                             | INVALID
@@ -236,7 +236,10 @@ class JwtVerifierTest {
         }
 
         assertThat(outcome(valid)).isEqualTo("serviceaccount:shop/api");
-        assertThat(forged).allSatisfy(token -> assertThat(outcome(token)).isEqualTo("INVALID"));
+        assertThat(forged).allSatisfy(token -> {
+            nowMs.addAndGet(SigningKeys.RETRY_MS);
+            assertThat(outcome(token)).isEqualTo("INVALID");
+        });
     }
 
     @Test
@@ -261,12 +264,30 @@ class JwtVerifierTest {
     }
 
     @Test
-    void unknownKeysCauseAtMostOneFetchInTenSeconds() throws JoseException {
-        for (int i = 0; i < 10; i++) {
-            assertThat(outcome(sign(ofPerson(""), nextKey))).isEqualTo("INVALID");
-        }
+    void unknownKeysCauseAtMostOneFetchInTenSecondsAndAreInvalidOnlyAfterOne() throws JoseException {
+        assertThat(outcome(sign(ofPerson(""), providerKey))).startsWith("user:");
+        await().until(() -> outcome(sign(ofPerson(""), nextKey)).equals("UNAVAILABLE"));
+        int before = fetches.get();
 
-        assertThat(fetches).as("the first fetch, and one on demand").hasValue(2);
+        for (int i = 0; i < 10; i++) {
+            assertThat(outcome(sign(ofPerson(""), nextKey))).isEqualTo("UNAVAILABLE");
+        }
+        nowMs.addAndGet(SigningKeys.RETRY_MS);
+
+        assertThat(outcome(sign(ofPerson(""), nextKey))).isEqualTo("INVALID");
+        assertThat(fetches).hasValue(before + 1);
+    }
+
+    @Test
+    void onlyARefusalAfterTheCheckOfASignatureIsCostly() throws JoseException {
+        for (String mistake : List.of("'aud':'other'", "'exp':1", "'iss':'https://other'", "'nbf':2100000000")) {
+            assertThat(((Refusal) verify(sign(ofPod(mistake), clusterKey))).wasCostly())
+                    .as(mistake)
+                    .isFalse();
+        }
+        String forged = sign(ofPerson(""), nextKey, jws -> jws.setKeyIdHeaderValue("provider"));
+
+        assertThat(((Refusal) verify(forged)).wasCostly()).isTrue();
     }
 
     @Test

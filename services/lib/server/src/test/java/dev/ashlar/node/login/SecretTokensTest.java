@@ -3,6 +3,7 @@ package dev.ashlar.node.login;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -92,6 +93,11 @@ class SecretTokensTest {
             assertThat(identity.isStillValid().test(0)).isTrue();
             return reviews.get() >= 3;
         });
+        await().until(() -> {
+            nowMs.addAndGet(SecretTokens.REVIEW_EVERY_MS / 10);
+            return identity.isStillValid().test(0)
+                    && tokens.warning().filter(text -> text.endsWith("503")).isPresent();
+        });
         apiServer = _ -> Optional.empty();
 
         await().until(() -> {
@@ -106,15 +112,38 @@ class SecretTokensTest {
     }
 
     @Test
-    void reviewsEndWhenATokenIsUnusedOrHasLostItsLine() {
-        Identity identity = (Identity) verify(TOKEN, USER);
-        assertThat(identity.isStillValid().test(0)).isTrue();
-        nowMs.addAndGet(SecretTokens.REVIEW_EVERY_MS);
+    void aTokenThatIsNoLongerReviewedDoesNotReturnDuringAnOutage() {
+        Identity unused = (Identity) verify("eyJ.un.used", USER);
+        Identity withoutLine = (Identity) verify("eyJ.without.line", USER);
+        assertThat(outcome("eyJ.before.restart", USER)).isEqualTo(NAME);
+        apiServer = DOWN;
 
-        assertThat(identity.isStillValid().test(SecretTokens.IDLE_MS)).isFalse();
+        assertThat(unused.isStillValid().test(SecretTokens.IDLE_MS)).isFalse();
         lines.clear();
-        assertThat(identity.isStillValid().test(0)).isFalse();
-        assertThat(reviews).hasValue(1);
+        assertThat(withoutLine.isStillValid().test(0)).isFalse();
+        stop();
+        start();
+
+        assertThat(outcome("eyJ.un.used", USER)).isEqualTo("UNAVAILABLE");
+        assertThat(outcome("eyJ.without.line", USER)).isEqualTo("UNAVAILABLE");
+        nowMs.addAndGet(SecretTokens.IDLE_MS);
+        assertThat(outcome("eyJ.before.restart", USER)).isEqualTo("UNAVAILABLE");
+    }
+
+    @Test
+    void aTokenInUseOutlastsALongOutage() {
+        Identity identity = (Identity) verify(TOKEN, USER);
+        apiServer = DOWN;
+
+        await().pollInterval(Duration.ofMillis(5)).until(() -> {
+            nowMs.addAndGet(SecretTokens.IDLE_MS / 6);
+            assertThat(identity.isStillValid().test(0)).isTrue();
+            return reviews.get() > 12;
+        });
+        stop();
+        start();
+
+        assertThat(outcome(TOKEN, USER)).isEqualTo(NAME);
     }
 
     @Test

@@ -65,7 +65,7 @@ public class CallRecorder implements CallListener {
     private final MethodMeters unserved;
     private final Map<Backend, GrpcStats> byKeyspace = new ConcurrentHashMap<>();
 
-    /** The senders of changes of users in flight. Such a change may end the login by which its sender is known. */
+    /** The senders of audited calls in flight. The login by which a sender is known may end before its call does. */
     private final Map<Call, Actor> actors = new ConcurrentHashMap<>();
 
     @Inject
@@ -143,7 +143,7 @@ public class CallRecorder implements CallListener {
     public void began(Call call) {
         Method method = call.method().orElseThrow();
         stats(call.keyspace().orElseThrow()).began(method);
-        if (KeyspaceAudit.concerns(method.request())) {
+        if (KeyspaceAudit.concerns(method.request()) || accessLog.isOn()) {
             actors.put(call, actor(call));
         }
     }

@@ -154,7 +154,7 @@ class PermissionsTest {
     void aRefusalQuotesTheStartOfTheHostWithoutControlCharacters() {
         Permissions permissions = new Permissions(withoutTokens, HOSTS, false);
 
-        assertThatThrownBy(() -> permissions.authenticate(caller("a\r\nb" + "c".repeat(5_000), "", "")))
+        assertThatThrownBy(() -> atOnce(permissions.authenticate(caller("a\r\nb" + "c".repeat(5_000), "", ""))))
                 .hasMessageEndingWith("the host 'a??b" + "c".repeat(96) + "...'");
     }
 

@@ -50,6 +50,7 @@ final class Issuers implements AutoCloseable {
         server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(TlsFiles.context(directory, Optional.of(directory))));
         server.createContext("/", this::respond);
+        server.setExecutor(Thread::startVirtualThread);
         server.start();
         Files.writeString(directory.resolve("namespace"), "ashlar");
         Files.writeString(directory.resolve("token"), ofPod("ashlar/store", CLUSTER, 3_600));

@@ -94,6 +94,13 @@ class LoginsTest {
         coordinator = cluster.coordinators().getFirst();
         client = TlsFiles.client(secure.trust().orElseThrow());
         cluster.await("etcd's API", () -> etcdPut(root()).statusCode() == 200);
+        for (ServerProcess process : cluster.processes()) {
+            for (String token : List.of(pod(), issuers.ofPerson("a@example.com", "\"team-a\""))) {
+                cluster.await(
+                        "the issuers' keys",
+                        () -> send(process, "GET", "/v1/cluster", token, "").statusCode() == 200);
+            }
+        }
     }
 
     @AfterAll
