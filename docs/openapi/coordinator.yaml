@@ -580,6 +580,7 @@ components:
           - restoring
           - timeout
           - keyspace_full
+          - login_unavailable
     StoreName:
       type: string
       pattern: "^[A-Za-z0-9_-]{1,63}$"

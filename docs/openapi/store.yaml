@@ -119,7 +119,7 @@ paths:
           description: "A server error; its log has the cause: internal"
         "503":
           description: "Temporarily refused; nothing was changed. Retry after Retry-After:\
-            \ no_leader, draining, disk_full, stale, restoring"
+            \ no_leader, draining, disk_full, stale, restoring, login_unavailable"
     put:
       operationId: put
       summary: Write a key
@@ -1975,7 +1975,7 @@ paths:
           description: "A server error; its log has the cause: internal"
         "503":
           description: "Temporarily refused; nothing was changed. Retry after Retry-After:\
-            \ no_leader, draining, disk_full, stale, restoring"
+            \ no_leader, draining, disk_full, stale, restoring, login_unavailable"
     put:
       operationId: putInKeyspace
       summary: Write a key
@@ -2657,7 +2657,7 @@ components:
             $ref: "#/components/schemas/Problem"
     unavailable:
       description: "Temporarily refused; nothing was changed. Retry after Retry-After:\
-        \ no_leader, draining, disk_full, stale, restoring"
+        \ no_leader, draining, disk_full, stale, restoring, login_unavailable"
       headers:
         Retry-After:
           $ref: "#/components/headers/retryAfter"
@@ -2766,6 +2766,7 @@ components:
           - timeout
           - keyspace_full
           - lease_not_found
+          - login_unavailable
         owner:
           type: string
           description: Who holds the lock; with locked
