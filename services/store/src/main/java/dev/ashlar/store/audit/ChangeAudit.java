@@ -45,6 +45,9 @@ public class ChangeAudit {
     /** Time that a stopping store gives a slow reader of its log. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
 
+    private static final int TRACE_ID_CHARS_MAX = 128;
+    private static final int ESCAPED_KEY_CHARS_MAX = 3_100;
+
     private final Access access;
     private final Set<String> keyspaces;
     private final LineQueue queue;
@@ -111,7 +114,17 @@ public class ChangeAudit {
      * @param headers returns the value of a header by its lower-case name, or the empty string
      */
     public Author author(String api, String keyspace, Actor actor, UnaryOperator<String> headers) {
-        return new Request(api, keyspace, actor, headers.apply("x-request-id"), headers.apply("traceparent"));
+        return new Request(
+                api, keyspace, actor, traceId(headers.apply("x-request-id")), traceId(headers.apply("traceparent")));
+    }
+
+    /** Drops an unusual header. It is repeated for each key, so its escapes could fill the keyspace's share of the queue. */
+    private static String traceId(String header) {
+        boolean isUsual = header.length() <= TRACE_ID_CHARS_MAX;
+        for (int i = 0; isUsual && i < header.length(); i++) {
+            isUsual = header.charAt(i) >= ' ' && header.charAt(i) <= '~';
+        }
+        return isUsual ? header : "";
     }
 
     /** Queues a line, at the expense of a keyspace. Only while the log {@link #isOn}. */
@@ -204,12 +217,18 @@ public class ChangeAudit {
             length--;
         }
         ByteString shown = key.substring(0, length);
-        if (shown.isValidUtf8()) {
+        if (shown.isValidUtf8() && !isLongWhenEscaped(shown)) {
             line.addWhole("key", shown.toStringUtf8());
         } else {
             line.addWhole("key_base64", Base64.getEncoder().encodeToString(shown.toByteArray()));
         }
         return length == key.size() ? line : line.add("key_sha256", sha256(key));
+    }
+
+    /** A pipe keeps only writes of up to 4 KiB apart from other log lines, and an escape has six characters. */
+    private static boolean isLongWhenEscaped(ByteString key) {
+        return 6 * key.size() > ESCAPED_KEY_CHARS_MAX
+                && new LogLine().addWhole("", key.toStringUtf8()).toString().length() > ESCAPED_KEY_CHARS_MAX;
     }
 
     private static String sha256(ByteString key) {

@@ -56,6 +56,18 @@ class ChangeAuditTest {
     }
 
     @Test
+    void escapesCannotMakeALineLongerThanAnAtomicWrite() {
+        Actor actor = new Actor("alice", "", "10.0.0.7");
+
+        audit.author("etcd", "team-a", actor, name -> name.equals("traceparent") ? "00-1" : "é".repeat(100))
+                .asked(put("\1".repeat(1_023)), AT_12);
+
+        assertThat(linesAfterStop())
+                .containsExactly(
+                        PUT + "key_base64=" + "AQEB".repeat(341) + " revision=12" + ALICE + " traceparent=00-1");
+    }
+
+    @Test
     void aRefusalHasNoLineAndATimeoutHasOneForEachBranch() {
         DeleteRangeRequest.Builder deletion = DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("else"));
         TxnRequest txn = TxnRequest.newBuilder()

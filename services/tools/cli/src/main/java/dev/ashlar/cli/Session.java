@@ -194,7 +194,9 @@ public final class Session {
                     && terminal.variable("ASHLAR_TOKEN", "").isEmpty()) {
                 command = terminal.variable("ASHLAR_TOKEN_COMMAND", "");
             }
-            if (!command.isEmpty()) {
+            boolean isNested = !given.has("--token-command")
+                    && !terminal.variable(TokenCommand.RUNNING, "").isEmpty();
+            if (!command.isEmpty() && !isNested) {
                 tokenCommand = new TokenCommand(command, timeoutMs(TokenCommand.TIMEOUT_MS), terminal.err());
             }
         }

@@ -19,6 +19,9 @@ final class TokenCommand implements TokenSource {
     /** Long enough for a person to log in with a browser. */
     static final long TIMEOUT_MS = 300_000;
 
+    /** Set for the command. An ashlar that it calls uses no saved token command, which would start itself without end. */
+    static final String RUNNING = "ASHLAR_IN_TOKEN_COMMAND";
+
     private static final int OUTPUT_BYTES_MAX = 64 << 10;
     private static final long POLL_MS = 20;
 
@@ -71,8 +74,7 @@ final class TokenCommand implements TokenSource {
                 .redirectInput(ProcessBuilder.Redirect.INHERIT)
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
         CallerLocale.restore(builder.environment());
-        // A command that calls ashlar would otherwise start itself without end.
-        builder.environment().remove("ASHLAR_TOKEN_COMMAND");
+        builder.environment().put(RUNNING, "1");
         Process process = builder.start();
         try (InputStream out = process.getInputStream()) {
             return tokenIn(output(process, out));

@@ -150,6 +150,18 @@ class TokenCommandTest {
     }
 
     @Test
+    void anAshlarInsideTheCommandDoesNotStartItAgain() {
+        store.answers(200, "v");
+        Map<String, String> env = Map.of("XDG_CONFIG_HOME", folder.toString());
+        Ran.ashlar(env, "", "context", "prod", "-e", store.url(), "--token-command", "echo in$ASHLAR_IN_TOKEN_COMMAND");
+
+        Ran.ashlar(env, "", "get", "a");
+        Ran.ashlar(Map.of("XDG_CONFIG_HOME", folder.toString(), "ASHLAR_IN_TOKEN_COMMAND", "1"), "", "get", "a");
+
+        assertThat(tokens()).containsExactly("in1", "none");
+    }
+
+    @Test
     void aContextRefusesACommandThatItCouldNotReadBack() {
         Map<String, String> env = Map.of("XDG_CONFIG_HOME", folder.toString());
 

@@ -80,6 +80,14 @@ final class Http2Connection extends ByteToMessageDecoder {
     /** Heap of that table when it is full. */
     private static final int HEADER_TABLE_HEAP_BYTES = 3 << 10;
 
+    /**
+     * The factor by which the table grows for a client with a long token, such as a JWT. A token that does not stay in the
+     * table is sent and Huffman-decoded again for each call.
+     */
+    private static final int LONG_TOKEN_TABLE_FACTOR = 4;
+
+    private static final AsciiString TOKEN = AsciiString.cached("token");
+
     /** Tables for up to so many streams are not worth shrinking. */
     private static final int FEW_STREAMS = 32;
 
@@ -96,6 +104,7 @@ final class Http2Connection extends ByteToMessageDecoder {
             new DefaultHttp2FrameReader(new DefaultHttp2HeadersDecoder(true, HEADERS_BYTES_MAX));
     private final Listener listener = new Listener();
     private final ConnectionHeap.Charge heap;
+    private boolean hasLargeHeaderTable;
     private IntObjectMap<Http2Stream> streams = new IntObjectHashMap<>();
     /** For each request with a {@code content-length}, the bytes of its body that are still to come. */
     private IntObjectMap<Long> missingBytes = new IntObjectHashMap<>();
@@ -392,6 +401,7 @@ final class Http2Connection extends ByteToMessageDecoder {
                 frames.reset(id, REFUSED_STREAM);
             } else {
                 lastStream = id;
+                enlargeHeaderTableFor(headers);
                 Http2Stream stream =
                         new Http2Stream(Http2Connection.this, id, headers, originOf(headers), streamWindow, heapBytes);
                 streams.put(id, stream);
@@ -407,6 +417,16 @@ final class Http2Connection extends ByteToMessageDecoder {
         }
 
         /** RFC 9113, section 8.3.1. */
+        private void enlargeHeaderTableFor(Http2Headers headers) {
+            if (!hasLargeHeaderTable
+                    && headers.get(TOKEN, "").length() > HEADER_TABLE_BYTES / 2
+                    && heap.tryAdd((LONG_TOKEN_TABLE_FACTOR - 1) * HEADER_TABLE_HEAP_BYTES)) {
+                hasLargeHeaderTable = true;
+                frames.settings(
+                        Http2CodecUtil.SETTINGS_HEADER_TABLE_SIZE, LONG_TOKEN_TABLE_FACTOR * HEADER_TABLE_BYTES);
+            }
+        }
+
         private static boolean isIncomplete(Http2Headers headers) {
             return headers.method() == null
                     || headers.scheme() == null

@@ -111,7 +111,9 @@ final class SecretTokens implements AutoCloseable {
                             "a token from a Secret needs a line serviceaccount-secret:NAMESPACE/NAME in the file access, and TLS"));
         }
         Login login = new Login(token);
+        // The timeout completes a copy, since a queued task would not run once its own future is complete.
         return login.review()
+                .copy()
                 .completeOnTimeout(
                         false, nameOf(login.hash).isPresent() ? KNOWN_WAIT_MS : WAIT_MS, TimeUnit.MILLISECONDS)
                 .thenApply(isAnswered -> {

@@ -147,6 +147,24 @@ class SecretTokensTest {
     }
 
     @Test
+    void aTokenWhoseReviewHadToQueueIsStillRevoked() {
+        assertThat(outcome(TOKEN, USER)).isEqualTo(NAME);
+        CountDownLatch recovery = new CountDownLatch(1);
+        apiServer = _ -> {
+            recovery.await();
+            return Optional.empty();
+        };
+        for (int i = 0; i < 8; i++) {
+            var unused = tokens.verify("eyJ.other." + i, USER);
+        }
+        Identity identity = (Identity) verify(TOKEN, USER);
+
+        recovery.countDown();
+
+        await().until(() -> !identity.isStillValid().test(0));
+    }
+
+    @Test
     void aKnownTokenWorksAfterARestartWhileTheApiServerHangs() throws IOException {
         assertThat(outcome(TOKEN, USER)).isEqualTo(NAME);
         apiServer = _ -> {
