@@ -26,7 +26,7 @@ from limited import LimitedAshlar, own_cgroup
 
 POD_TOKEN_CHARS = 1150
 # The keyspaces' names have the same length, as their requests must.
-GRANTS = {"root": {}, "static": {"keyspace": "default"}, "quiet": {"keyspace": "quiet"}, "noisy": {"keyspace": "noisy"}}
+GRANTS = {"root": {}, "static": {"prefix": ""}, "quiet": {"keyspace": "quiet"}, "noisy": {"keyspace": "noisy"}}
 
 
 class QuietFiles(http.server.SimpleHTTPRequestHandler):
@@ -71,7 +71,7 @@ def write_access(folder: Path, provider: str, tokens: dict[str, str]) -> dict[st
     ]
     (folder / "tokens.json").write_text(json.dumps({"tokens": entries}))
     (folder / "peer-token").write_text(secrets.token_urlsafe(32))
-    (folder / "access").write_text("user:bench write@default\n")
+    (folder / "access").write_text("user:bench write\n")
     return {
         "ASHLAR_AUTH_TOKENS_FILE": str(folder / "tokens.json"),
         "ASHLAR_AUTH_PEER_TOKEN_FILE": str(folder / "peer-token"),

@@ -157,6 +157,11 @@ final class FrameClient {
         }
 
         @Override
+        public void onSettingsRead(ChannelHandlerContext context, Http2Settings settings) {
+            seen.add("header table " + settings.headerTableSize());
+        }
+
+        @Override
         public void onPingAckRead(ChannelHandlerContext context, long payload) {
             seen.add("pong " + payload);
         }

@@ -82,6 +82,21 @@ class Http2ConnectionTest {
     }
 
     @Test
+    void onlyAClientWithALongTokenGetsAHeaderTableThatHoldsIt() {
+        client.headers(1, FrameClient.request().add("token", "t".repeat(43)), true)
+                .send();
+        assertThat(client.received()).isEmpty();
+
+        for (int id : new int[] {3, 5}) {
+            client.headers(id, FrameClient.request().add("token", "t".repeat(1_150)), true)
+                    .send();
+        }
+
+        assertThat(client.received()).containsExactly("header table 4096");
+        assertThat(client.streams.getLast().header("token")).hasSize(1_150);
+    }
+
+    @Test
     void consecutiveMessagesOfAStreamShareFramesUpToTheirLimit() {
         Http2Stream one = client.open(1);
         Http2Stream other = client.open(3);
