@@ -279,6 +279,11 @@ class JwtVerifierTest {
     }
 
     @Test
+    void anExpiredTokenWhoseKeyIsGoneIsExpiredAndNoFailedLogin() throws JoseException {
+        assertThat(outcome(sign(ofPerson("'exp':1999999999"), nextKey))).isEqualTo("EXPIRED");
+    }
+
+    @Test
     void onlyARefusalAfterTheCheckOfASignatureIsCostly() throws JoseException {
         for (String mistake : List.of("'aud':'other'", "'exp':1", "'iss':'https://other'", "'nbf':2100000000")) {
             assertThat(((Refusal) verify(sign(ofPod(mistake), clusterKey))).wasCostly())

@@ -11,7 +11,14 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Signature;
 import java.security.interfaces.RSAPublicKey;
-import java.util.Arrays;
+import java.nio.file.StandardCopyOption;
+import java.security.interfaces.ECPublicKey;
+import java.security.spec.ECPoint;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
@@ -27,14 +34,17 @@ import dev.ashlar.acceptance.api.TlsFiles;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * One HTTPS server that plays Kubernetes' API server and an OIDC provider, with tokens of their form and size. The drill
- * {@code life-logins} has the real API server.
+ * One HTTPS server that plays Kubernetes' API server and an OIDC provider, with tokens of their form and size. The first
+ * signs with RS256 and the second with ES256. The drill {@code life-logins} has the real API server.
  */
 final class Issuers implements AutoCloseable {
     private static final String CLUSTER = "https://kubernetes.default.svc.cluster.local";
 
     private final Path directory;
-    private final KeyPair key;
+    /** The last key signs. */
+    private final List<KeyPair> clusterKeys = new CopyOnWriteArrayList<>();
+
+    private final KeyPair providerKey = generate("EC", 256);
     private final HttpsServer server;
     /** User names by the tokens of Secrets that exist. */
     private final Map<String, String> secrets = new ConcurrentHashMap<>();
@@ -43,9 +53,6 @@ final class Issuers implements AutoCloseable {
 
     Issuers(Path directory) throws Exception {
         this.directory = directory;
-        KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-        generator.initialize(2048);
-        key = generator.generateKeyPair();
         TlsFiles.makeCertificates(directory);
         server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(TlsFiles.context(directory, Optional.of(directory))));
@@ -53,7 +60,20 @@ final class Issuers implements AutoCloseable {
         server.setExecutor(Thread::startVirtualThread);
         server.start();
         Files.writeString(directory.resolve("namespace"), "ashlar");
-        Files.writeString(directory.resolve("token"), ofPod("ashlar/store", CLUSTER, 3_600));
+        rotate();
+    }
+
+    private static KeyPair generate(String algorithm, int bits) throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+        generator.initialize(bits);
+        return generator.generateKeyPair();
+    }
+
+    /** Gives the cluster a new signing key, and replaces the token of Ashlar's own pods, whose old one stops working. */
+    void rotate() throws IOException, GeneralSecurityException {
+        clusterKeys.add(generate("RSA", 2048));
+        Path next = Files.writeString(directory.resolve("next"), ofPod("ashlar/store", CLUSTER, 3_600));
+        Files.move(next, directory.resolve("token"), StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Makes a process use both issuers. */
@@ -99,15 +119,19 @@ final class Issuers implements AutoCloseable {
 
     /** @param groups the elements of a JSON array */
     String ofPerson(String email, String groups) {
-        return sign("""
+        return sign("{\"alg\":\"ES256\"}", "SHA256withECDSAinP1363Format", providerKey, """
                 {"iss":"%s","aud":"cli","exp":%d,"email":"%s","email_verified":true,"groups":[%s]}""".formatted(provider(), System.currentTimeMillis() / 1_000 + 3_600, email, groups));
     }
 
     private String sign(String claims) {
-        String signed =
-                base64("{\"alg\":\"RS256\",\"kid\":\"one\"}".getBytes(UTF_8)) + "." + base64(claims.getBytes(UTF_8));
+        String header = "{\"alg\":\"RS256\",\"kid\":\"key-" + (clusterKeys.size() - 1) + "\"}";
+        return sign(header, "SHA256withRSA", clusterKeys.getLast(), claims);
+    }
+
+    private static String sign(String header, String algorithm, KeyPair key, String claims) {
+        String signed = base64(header.getBytes(UTF_8)) + "." + base64(claims.getBytes(UTF_8));
         try {
-            Signature signature = Signature.getInstance("SHA256withRSA");
+            Signature signature = Signature.getInstance(algorithm);
             signature.initSign(key.getPrivate());
             signature.update(signed.getBytes(UTF_8));
             return signed + "." + base64(signature.sign());
@@ -120,10 +144,21 @@ final class Issuers implements AutoCloseable {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    private String keySet() {
-        BigInteger modulus = ((RSAPublicKey) key.getPublic()).getModulus();
-        return "{\"keys\":[{\"kty\":\"RSA\",\"kid\":\"one\",\"e\":\"AQAB\",\"n\":\"%s\"}]}"
-                .formatted(base64(Arrays.copyOfRange(modulus.toByteArray(), 1, 257)));
+    private static String base64(BigInteger number, int bytes) {
+        return base64(HexFormat.of().parseHex(("%0" + 2 * bytes + "x").formatted(number)));
+    }
+
+    private String clusterKeySet() {
+        return IntStream.range(0, clusterKeys.size())
+                .mapToObj(i -> "{\"kty\":\"RSA\",\"kid\":\"key-%d\",\"e\":\"AQAB\",\"n\":\"%s\"}"
+                        .formatted(i, base64(((RSAPublicKey) clusterKeys.get(i).getPublic()).getModulus(), 256)))
+                .collect(Collectors.joining(",", "{\"keys\":[", "]}"));
+    }
+
+    private String providerKeySet() {
+        ECPoint point = ((ECPublicKey) providerKey.getPublic()).getW();
+        return "{\"keys\":[{\"kty\":\"EC\",\"crv\":\"P-256\",\"x\":\"%s\",\"y\":\"%s\"}]}"
+                .formatted(base64(point.getAffineX(), 32), base64(point.getAffineY(), 32));
     }
 
     private void respond(HttpExchange exchange) throws IOException {
@@ -132,11 +167,10 @@ final class Issuers implements AutoCloseable {
                 .replace("Bearer ", "");
         switch (isDown ? "down" : exchange.getRequestURI().getPath()) {
             case "down" -> send(exchange, 503, "{}");
-            case "/openid/v1/jwks" ->
-                send(
-                        exchange,
-                        exchange.getRequestHeaders().getFirst("Accept").contains("jwk-set") ? 200 : 406,
-                        keySet());
+            case "/openid/v1/jwks" -> {
+                int status = exchange.getRequestHeaders().getFirst("Accept").contains("jwk-set") ? 200 : 406;
+                send(exchange, token.equals(Files.readString(directory.resolve("token"))) ? status : 401, clusterKeySet());
+            }
             case "/apis/authentication.k8s.io/v1/selfsubjectreviews" ->
                 send(
                         exchange,
@@ -144,7 +178,7 @@ final class Issuers implements AutoCloseable {
                         "{\"status\":{\"userInfo\":{\"username\":\"" + secrets.get(token) + "\"}}}");
             case "/sso/.well-known/openid-configuration" ->
                 send(exchange, 200, "{\"issuer\":\"%1$s\",\"jwks_uri\":\"%1$s/keys\"}".formatted(provider()));
-            case "/sso/keys" -> send(exchange, 200, keySet());
+            case "/sso/keys" -> send(exchange, 200, providerKeySet());
             default -> send(exchange, 404, "{}");
         }
     }

@@ -280,6 +280,22 @@ class LoginsTest {
     }
 
     @Test
+    void aNewSigningKeyIsFetchedWithTheRenewedTokenOfTheProcess() throws Exception {
+        String before = pod();
+
+        issuers.rotate();
+
+        for (ServerProcess process : cluster.processes()) {
+            cluster.await("the new key", () -> {
+                int status = send(process, "GET", "/v1/cluster", pod(), "").statusCode();
+                assertThat(status).as("503 within ten seconds of the last fetch").isIn(200, 503);
+                return status == 200;
+            });
+        }
+        assertThat(etcdPut(before).statusCode()).isEqualTo(200);
+    }
+
+    @Test
     void loginsSurviveARestartWhileTheIssuersAreDown() {
         String known = issuers.ofSecret("shop/etcd");
         String deleted = issuers.ofSecret("shop/etcd");
