@@ -59,7 +59,7 @@ public final class Compare implements Callable<Integer> {
             defaultValue = "native,jvm,etcd",
             description =
                     "native, jvm, released, upgraded, etcd, etcd-grpc-leader or etcd-json; native-6 has six shards,"
-                            + " native-gathered batches puts, native-audited has the change log on, and native@COMMIT is an earlier release")
+                            + " native-gathered batches puts, and native@COMMIT is an earlier release")
     List<String> targets;
 
     @Option(names = "--native", description = "short for --targets native,etcd")

@@ -5,7 +5,6 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 import dev.ashlar.bench.load.ProcessStat;
@@ -44,9 +43,7 @@ record Contestant(String name, TargetName target, Cluster cluster) {
                 AshlarCluster.start(options(old, directory, shards, port), tls).close();
             }
         }
-        Map<String, String> settings = name.endsWith("-audited") ? Map.of("ASHLAR_AUDIT_CHANGES", "*") : Map.of();
-        AshlarCluster cluster =
-                AshlarCluster.start(kind.equals("native") ? options.ofExecutables() : options, tls, settings);
+        AshlarCluster cluster = AshlarCluster.start(kind.equals("native") ? options.ofExecutables() : options, tls);
         return new Contestant(name, target, cluster);
     }
 

@@ -15,7 +15,7 @@ record TargetName(String kind, int shards, Client client, String release) {
 
     /** The suffixes {@code -any} and {@code -etcd-api} of release 0.1.0 name what now holds for all targets. */
     private static final Pattern STORES = Pattern.compile(
-            "(?<kind>jvm|ashlar|native|released|upgraded)(-(?<shards>\\d{1,3}))?(-etcd-api)?(-any|(?<gathered>-gathered)|-audited)?");
+            "(?<kind>jvm|ashlar|native|released|upgraded)(-(?<shards>\\d{1,3}))?(-etcd-api)?(-any|(?<gathered>-gathered))?");
 
     /** How a target gets its load. */
     enum Client {

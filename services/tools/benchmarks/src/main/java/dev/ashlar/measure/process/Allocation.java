@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** The bytes of heap that a server has allocated since its start. NaN if its metrics do not tell. */
 final class Allocation {
@@ -39,14 +38,12 @@ final class Allocation {
     }
 
     private static double freedBytes(Path log) throws IOException {
-        // This runs while CPU time is measured, and the pattern alone takes seconds for the lines of a change log.
-        try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
-            return lines.filter(line -> line.contains("M->"))
-                            .flatMap(line -> COLLECTION.matcher(line).results())
-                            .mapToDouble(mib -> Double.parseDouble(mib.group(1)) - Double.parseDouble(mib.group(2)))
-                            .sum()
-                    * (1 << 20);
-        }
+        return COLLECTION
+                        .matcher(Files.readString(log, StandardCharsets.ISO_8859_1))
+                        .results()
+                        .mapToDouble(mib -> Double.parseDouble(mib.group(1)) - Double.parseDouble(mib.group(2)))
+                        .sum()
+                * (1 << 20);
     }
 
     private static double sum(Pattern series, String metrics) {
