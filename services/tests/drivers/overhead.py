@@ -2,7 +2,8 @@
 """Measures the CPU time that a login adds to a get, and that the change log adds to a put.
 
 One cluster with TLS serves both variants in alternating rounds: a static token against a JWT as long as a pod's, and a
-keyspace without the change log against one with it. The result is the median ratio of the rounds.
+keyspace without the change log against one with it. The result is the mean ratio of the rounds, with its 95 %
+confidence interval. Many short rounds cancel out the changing speed of a shared machine.
 """
 
 import argparse
@@ -10,7 +11,7 @@ import base64
 import hashlib
 import http.server
 import json
-import os
+import math
 import secrets
 import statistics
 import subprocess
@@ -84,8 +85,8 @@ def write_access(folder: Path, provider: str, tokens: dict[str, str]) -> dict[st
 
 
 def cpu_seconds(cluster: LimitedAshlar) -> float:
-    ticks = sum(int(field) for pid in cluster.pids() for field in clusters.process_stat(pid)[11:13])
-    return ticks / os.sysconf("SC_CLK_TCK")
+    """Reads Linux's CPU clock of each process, as clock_getcpuclockid(3) names it. /proc counts only in 10 ms."""
+    return sum(time.clock_gettime(~pid << 3 | 2) for pid in cluster.pids())
 
 
 def cost_us(cluster: LimitedAshlar, command: list[str]) -> float:
@@ -107,14 +108,15 @@ def compare(cluster: LimitedAshlar, name: str, rounds: int, variants: list[list[
         for variant in (0, 1) if number % 2 else (1, 0):
             costs[variant].append(cost_us(cluster, variants[variant]))
     without, with_it = costs[0][1:], costs[1][1:]  # The first round warms up.
-    low, median, high = statistics.quantiles([100 * (b / a - 1) for a, b in zip(without, with_it)], n=4)
-    print(f"| {name} | {statistics.median(without):.0f} | {median:+.1f} % | {low:+.1f} to {high:+.1f} % |", flush=True)
+    logs = [math.log(b / a) for a, b in zip(without, with_it)]
+    added, margin = 100 * math.expm1(statistics.mean(logs)), 200 * statistics.stdev(logs) / math.sqrt(rounds)
+    print(f"| {name} | {statistics.median(without):.0f} | {added:+.1f} ± {margin:.1f} % |", flush=True)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("workloads", nargs="*", default=["get", "http-get", "put", "http-put"])
-    parser.add_argument("--rounds", type=int, default=15)
+    parser.add_argument("--rounds", type=int, default=60)
     parser.add_argument("--cgroup", type=Path, default=own_cgroup(), help="the parent of the processes' cgroups")
     options = clusters.parse_options(parser, offset=1400)
     with tempfile.TemporaryDirectory() as temporary:
@@ -136,11 +138,11 @@ def main() -> None:
                 servers = [url.split("//")[1] for url in cluster.urls] if is_http else cluster.endpoints
                 path = f"/v1/keyspaces/{token}/kv/" if workload == "http-put" else "/v1/kv/"
                 flags = {"workload": workload, "endpoints": ",".join(servers), "ca": cluster.ca_file, "keys-path": path}
-                flags |= {"token": tokens[token], "warm-up": "500ms", "counted": "2s"}
+                flags |= {"token": tokens[token], "warm-up": "300ms", "counted": "500ms"}
                 return [program, *(f"-{name}={value}" for name, value in flags.items())]
 
             subprocess.run(load("fill", "static"), check=True)
-            print("| workload | without, µs of CPU | added | quartiles of the rounds |\n|---|--:|--:|--:|")
+            print("| workload | without, µs of CPU | added |\n|---|--:|--:|")
             for workload in options.workloads:
                 is_get = workload.endswith("get")
                 variants = [load(workload, token) for token in (("static", "login") if is_get else ("quiet", "noisy"))]

@@ -81,10 +81,16 @@ final class Http2Connection extends ByteToMessageDecoder {
     private static final int HEADER_TABLE_HEAP_BYTES = 3 << 10;
 
     /**
-     * The factor by which the table grows for a client with a long token, such as a JWT. A token that does not stay in the
-     * table is sent and Huffman-decoded again for each call.
+     * Further heap for a client with a long token, such as a JWT, which keeps the table of 4 KiB. A token that does not fit
+     * into the table is sent and Huffman-decoded again for each call, which makes a get 60 % more expensive.
      */
-    private static final int LONG_TOKEN_TABLE_FACTOR = 4;
+    private static final int LONG_TOKEN_HEAP_BYTES = 3 * HEADER_TABLE_HEAP_BYTES;
+
+    /**
+     * Calls without a long token after which the table is limited. A client's first calls log in, and the limit cannot be
+     * lifted later, since gRPC for Go never enlarges a table.
+     */
+    private static final int CALLS_BEFORE_TABLE_LIMIT = 4;
 
     private static final AsciiString TOKEN = AsciiString.cached("token");
 
@@ -104,7 +110,9 @@ final class Http2Connection extends ByteToMessageDecoder {
             new DefaultHttp2FrameReader(new DefaultHttp2HeadersDecoder(true, HEADERS_BYTES_MAX));
     private final Listener listener = new Listener();
     private final ConnectionHeap.Charge heap;
-    private boolean hasLargeHeaderTable;
+    /** Further calls until the size of the client's HPACK table is decided. */
+    private int callsUntilTableLimit = CALLS_BEFORE_TABLE_LIMIT;
+
     private IntObjectMap<Http2Stream> streams = new IntObjectHashMap<>();
     /** For each request with a {@code content-length}, the bytes of its body that are still to come. */
     private IntObjectMap<Long> missingBytes = new IntObjectHashMap<>();
@@ -158,7 +166,6 @@ final class Http2Connection extends ByteToMessageDecoder {
         outbox = new Outbox(added.channel());
         var unused = added.channel().closeFuture().addListener(_ -> heap.close());
         frames.settings(
-                Http2CodecUtil.SETTINGS_HEADER_TABLE_SIZE, HEADER_TABLE_BYTES,
                 Http2CodecUtil.SETTINGS_MAX_CONCURRENT_STREAMS, STREAMS_MAX,
                 Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE, STREAM_WINDOW_BYTES,
                 Http2CodecUtil.SETTINGS_MAX_HEADER_LIST_SIZE, HEADERS_BYTES_MAX);
@@ -401,7 +408,7 @@ final class Http2Connection extends ByteToMessageDecoder {
                 frames.reset(id, REFUSED_STREAM);
             } else {
                 lastStream = id;
-                enlargeHeaderTableFor(headers);
+                limitHeaderTable(headers);
                 Http2Stream stream =
                         new Http2Stream(Http2Connection.this, id, headers, originOf(headers), streamWindow, heapBytes);
                 streams.put(id, stream);
@@ -416,17 +423,18 @@ final class Http2Connection extends ByteToMessageDecoder {
             }
         }
 
-        /** RFC 9113, section 8.3.1. */
-        private void enlargeHeaderTableFor(Http2Headers headers) {
-            if (!hasLargeHeaderTable
-                    && headers.get(TOKEN, "").length() > HEADER_TABLE_BYTES / 2
-                    && heap.tryAdd((LONG_TOKEN_TABLE_FACTOR - 1) * HEADER_TABLE_HEAP_BYTES)) {
-                hasLargeHeaderTable = true;
-                frames.settings(
-                        Http2CodecUtil.SETTINGS_HEADER_TABLE_SIZE, LONG_TOKEN_TABLE_FACTOR * HEADER_TABLE_BYTES);
+        private void limitHeaderTable(Http2Headers headers) {
+            if (callsUntilTableLimit == 0) {
+                return;
+            }
+            if (headers.get(TOKEN, "").length() > HEADER_TABLE_BYTES / 2 && heap.tryAdd(LONG_TOKEN_HEAP_BYTES)) {
+                callsUntilTableLimit = 0;
+            } else if (--callsUntilTableLimit == 0) {
+                frames.settings(Http2CodecUtil.SETTINGS_HEADER_TABLE_SIZE, HEADER_TABLE_BYTES);
             }
         }
 
+        /** RFC 9113, section 8.3.1. */
         private static boolean isIncomplete(Http2Headers headers) {
             return headers.method() == null
                     || headers.scheme() == null

@@ -28,6 +28,9 @@ final class FrameClient {
     /** The payload of all DATA frames of the server. */
     final ByteArrayOutputStream data = new ByteArrayOutputStream();
 
+    /** The sizes to which the server has limited the HPACK table. */
+    final List<Long> headerTableLimits = new ArrayList<>();
+
     final Http2Connection connection;
     final EmbeddedChannel server;
 
@@ -158,7 +161,9 @@ final class FrameClient {
 
         @Override
         public void onSettingsRead(ChannelHandlerContext context, Http2Settings settings) {
-            seen.add("header table " + settings.headerTableSize());
+            if (settings.headerTableSize() != null) {
+                headerTableLimits.add(settings.headerTableSize());
+            }
         }
 
         @Override

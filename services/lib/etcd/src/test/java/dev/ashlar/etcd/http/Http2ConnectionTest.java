@@ -82,18 +82,22 @@ class Http2ConnectionTest {
     }
 
     @Test
-    void onlyAClientWithALongTokenGetsAHeaderTableThatHoldsIt() {
-        client.headers(1, FrameClient.request().add("token", "t".repeat(43)), true)
-                .send();
-        assertThat(client.received()).isEmpty();
+    void onlyAClientWithALongTokenKeepsTheLargeHeaderTable() {
+        FrameClient withJwt = connect(budget);
+        withJwt.open(1);
 
-        for (int id : new int[] {3, 5}) {
-            client.headers(id, FrameClient.request().add("token", "t".repeat(1_150)), true)
-                    .send();
+        for (int id = 3; id < 20; id += 2) {
+            client.headers(id, FrameClient.request().add("token", "t".repeat(43)), true)
+                    .send()
+                    .received();
+            withJwt.headers(id, FrameClient.request().add("token", "t".repeat(1_150)), true)
+                    .send()
+                    .received();
         }
 
-        assertThat(client.received()).containsExactly("header table 4096");
-        assertThat(client.streams.getLast().header("token")).hasSize(1_150);
+        assertThat(client.headerTableLimits).containsExactly(1_024L);
+        assertThat(withJwt.headerTableLimits).isEmpty();
+        assertThat(withJwt.streams.getLast().header("token")).hasSize(1_150);
     }
 
     @Test

@@ -6,24 +6,24 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Signature;
-import java.security.interfaces.RSAPublicKey;
-import java.nio.file.StandardCopyOption;
 import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.RSAPublicKey;
 import java.security.spec.ECPoint;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -120,7 +120,8 @@ final class Issuers implements AutoCloseable {
     /** @param groups the elements of a JSON array */
     String ofPerson(String email, String groups) {
         return sign("{\"alg\":\"ES256\"}", "SHA256withECDSAinP1363Format", providerKey, """
-                {"iss":"%s","aud":"cli","exp":%d,"email":"%s","email_verified":true,"groups":[%s]}""".formatted(provider(), System.currentTimeMillis() / 1_000 + 3_600, email, groups));
+                {"iss":"%s","aud":"cli","exp":%d,"email":"%s","email_verified":true,"groups":[%s]}""".formatted(
+                        provider(), System.currentTimeMillis() / 1_000 + 3_600, email, groups));
     }
 
     private String sign(String claims) {
@@ -169,7 +170,10 @@ final class Issuers implements AutoCloseable {
             case "down" -> send(exchange, 503, "{}");
             case "/openid/v1/jwks" -> {
                 int status = exchange.getRequestHeaders().getFirst("Accept").contains("jwk-set") ? 200 : 406;
-                send(exchange, token.equals(Files.readString(directory.resolve("token"))) ? status : 401, clusterKeySet());
+                send(
+                        exchange,
+                        token.equals(Files.readString(directory.resolve("token"))) ? status : 401,
+                        clusterKeySet());
             }
             case "/apis/authentication.k8s.io/v1/selfsubjectreviews" ->
                 send(

@@ -288,7 +288,9 @@ class LoginsTest {
         for (ServerProcess process : cluster.processes()) {
             cluster.await("the new key", () -> {
                 int status = send(process, "GET", "/v1/cluster", pod(), "").statusCode();
-                assertThat(status).as("503 within ten seconds of the last fetch").isIn(200, 503);
+                assertThat(status)
+                        .as("503 within ten seconds of the last fetch")
+                        .isIn(200, 503);
                 return status == 200;
             });
         }
