@@ -77,9 +77,8 @@ final class RangeStream {
     }
 
     private void next(RangeRequest rest) {
-        Optional<EtcdError> refusal = calls.refusal();
-        if (refusal.isPresent()) {
-            ended.tryFail(refusal.get().exception());
+        if (!calls.isPermitted()) {
+            ended.tryFail(EtcdError.PERMISSION_DENIED.exception());
             return;
         }
         boolean isShort = revision == 0 && (rest.getLimit() == 0 || rest.getLimit() > FIRST_KEYS);

@@ -86,7 +86,7 @@ final class SnapshotStream extends OutputStream {
     }
 
     private void send(byte[] part) {
-        if (calls.refusal().isPresent()) {
+        if (!calls.isPermitted()) {
             stop();
             return;
         }

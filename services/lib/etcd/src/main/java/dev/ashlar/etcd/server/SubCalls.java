@@ -1,6 +1,5 @@
 package dev.ashlar.etcd.server;
 
-import java.util.Optional;
 import java.util.function.Predicate;
 
 import com.google.protobuf.ByteString;
@@ -50,14 +49,13 @@ final class SubCalls {
         backend.permit(caller, call);
     }
 
-    /** Why the client may no longer make its call, if so. After {@code invalid auth token}, a client logs in again. */
-    Optional<EtcdError> refusal() {
+    /** Whether the client may still make its call. */
+    boolean isPermitted() {
         try {
             permit();
-            return Optional.empty();
+            return true;
         } catch (EtcdException refused) {
-            return Optional.of(
-                    refused.error() == EtcdError.INVALID_TOKEN ? refused.error() : EtcdError.PERMISSION_DENIED);
+            return false;
         }
     }
 
@@ -96,9 +94,8 @@ final class SubCalls {
         WatchStream watch = new WatchStream(backend, backend.load(), vertx.getOrCreateContext(), new WatchStream.Out() {
             @Override
             public void send(WatchResponse answer) {
-                Optional<EtcdError> refusal = answer.getCanceled() ? refusal() : Optional.empty();
-                if (refusal.isPresent()) {
-                    ended.tryFail(refusal.get().exception());
+                if (answer.getCanceled() && !isPermitted()) {
+                    ended.tryFail(EtcdError.PERMISSION_DENIED.exception());
                 } else if (answer.getCreated() && answer.getCanceled()) {
                     ended.tryFail(EtcdError.TOO_MANY_REQUESTS.exception());
                 } else if (answer.getCanceled()) {
