@@ -34,7 +34,7 @@ team_up() {
   # Without a request, a busy node starves the pods.
   k -n shop apply -f - > /dev/null <<< '{"apiVersion": "v1", "kind": "LimitRange", "metadata": {"name": "cpu"},
     "spec": {"limits": [{"type": "Container", "defaultRequest": {"cpu": "100m"}}]}}'
-  as_operator "$(from_guide '^kubectl ')"
+  as_operator "$(from_guide '^kubectl -n ')"
   mkdir "$folder"
   guide_objects > "$folder/guide.yaml"
   cat > "$folder/leaver.yaml" << Y
