@@ -106,7 +106,9 @@ deleted_secret_is_revoked() {
   for pod in $stores; do etcd_reads other "$pod" /tmp/leaver; done
   rm "$(deployed)/shop/leaver.yaml"
   push "Delete a Secret"
-  eventually 120 "the Secret is pruned" prints_nothing k -n shop get secret leaver --ignore-not-found -o name
+  has_commit() { [ "$(ka get applications.argoproj.io shop -o 'jsonpath={.status.sync.revision}')" = "$(head_commit)" ]; }
+  eventually 120 "the team's Application has the commit" has_commit
+  k -n shop delete secret leaver > /dev/null # fails if Argo CD has pruned it, which the guide says it does not
   synced=$SECONDS
   for pod in $stores; do within_two_minutes "$pod refuses the deleted Secret's token" etcd_refuses other "$pod" /tmp/leaver; done
   seen "all stores refuse the token $((SECONDS - synced)) s after its Secret was deleted"
