@@ -19,6 +19,8 @@ admit_team_a() {
   as_operator "make -C \$ASHLAR keyspace OVERLAY=\$PWD/$namespace NAME=team-a FOR=serviceaccount-secret:shop/leaver"
   NAMESPACE=$namespace gitops/components/etcd/client-certificates/make-certificate "$work/clients" cluster-a | sh > /dev/null
   component_on components/etcd/client-certificates
+  # The guide warns that a container with variables from a ConfigMap cannot restart without the API server.
+  sed -i 's|envFrom: .*|env: [{name: ASHLAR_ELECTION_MS, value: "1500"}]|' "$(overlay_file settings.yaml)"
   cat >> "$(overlay_file settings.yaml)" << Y
 ---
 apiVersion: apps/v1

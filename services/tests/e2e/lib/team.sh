@@ -198,7 +198,7 @@ watch_is_complete() { # POD
   last=$(in_pod worker "grep -c '^[0-9 ]* ok ' /tmp/secret.log")
   eventually 30 "the watch of $1 has the last key" in_pod "$1" "tail -n 3 /tmp/watch.out; grep -qw drill/secret/$last /tmp/watch.out"
   in_pod "$1" '[ ! -e /tmp/watch.ended ]' || die "the watch of $1 has ended"
-  in_pod "$1" 'cat /tmp/watch.out' | grep -o 'drill/secret/[0-9]*' | cut -d / -f 3 | uniq |
+  in_pod "$1" 'cat /tmp/watch.out' | grep -oE 'drill/secret/[0-9]+' | cut -d / -f 3 | uniq |
     awk 'NR == 1 && $1 > 30 || NR > 1 && $1 != last + 1 { print "key " $1 " follows " last + 0; exit 1 } { last = $1 }' >&2 ||
     die "the watch of $1 has missed a key"
 }
