@@ -122,11 +122,11 @@ class KeyPageTest extends Dashboard {
 
     @Test
     void anEarlierValueIsFoundAndWrittenAgain() throws Exception {
-        put("past/a", "first");
-        put("past/a", "second", "application/json");
-        browser.load(page + "#/key/past%2Fa");
+        put("prev/a", "first");
+        put("prev/a", "second", "application/json");
+        browser.load(page + "#/key/prev%2Fa");
         browser.awaitText("application/json");
-        put("past/a", "third");
+        put("prev/a", "third");
         browser.awaitText("Somebody has changed this key since you read it.");
         browser.click("Read again");
         browser.awaitText("third");
@@ -141,28 +141,28 @@ class KeyPageTest extends Dashboard {
         browser.click("Keep editing");
         browser.click("Save");
         browser.awaitText("Saved.");
-        assertThat(stored("past/a")).isEqualTo("second");
-        assertThat(get("past/a").headers().firstValue("Content-Type")).hasValue("application/json");
+        assertThat(stored("prev/a")).isEqualTo("second");
+        assertThat(get("prev/a").headers().firstValue("Content-Type")).hasValue("application/json");
 
-        http.send(HttpRequest.newBuilder(uri("past/a")).DELETE().build(), BodyHandlers.ofString());
-        browser.load(page + "#/key/past%2Fa");
+        http.send(HttpRequest.newBuilder(uri("prev/a")).DELETE().build(), BodyHandlers.ofString());
+        browser.load(page + "#/key/prev%2Fa");
         browser.awaitText("There is no such key.");
         browser.click("History");
         browser.awaitText("deleted");
         browser.click("Edit this");
         browser.click("Save");
         browser.awaitText("Saved.");
-        assertThat(stored("past/a")).isEqualTo("second");
+        assertThat(stored("prev/a")).isEqualTo("second");
     }
 
     @Test
     void theHistoryEndsWithTheValueThatItsOldestChangeReplaced() throws Exception {
-        put("past/long", "original");
+        put("prev/long", "original");
         for (int i = 0; i < 20; i++) {
-            put("past/long", "later");
+            put("prev/long", "later");
         }
 
-        browser.load(page + "#/key/past%2Flong");
+        browser.load(page + "#/key/prev%2Flong");
         browser.click("History");
         browser.awaitText("These are the latest 20 changes.");
 
