@@ -20,6 +20,7 @@ look_for "the overlay recovery starts the pods on new volumes, and its Job fills
 began=$(now_ms)
 move_to recovery "$(grep ^restoreFrom= "$(overlay_file parameters.env)")"
 rollout switch recovery
+wait_app store 300
 [ "$(kn get job restore -o 'jsonpath={.status.succeeded}')" = 1 ] || die "Argo CD shows Healthy before the restore is done"
 seen "Synced and Healthy after $(ms_since "$began"): $(kn logs job/restore --tail=1)"
 was_seeded
