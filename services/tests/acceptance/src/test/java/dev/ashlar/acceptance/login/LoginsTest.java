@@ -364,6 +364,9 @@ class LoginsTest {
         assertThat(cluster.metric(List.of(flooded), "ashlar_shard_term"))
                 .isPositive()
                 .isEqualTo(term);
+        cluster.await(
+                "the flood's address to log in with new tokens again",
+                () -> send(flooded, "GET", "/v1/kv/shop/flood", pod(), "").statusCode() == 200);
     }
 
     private String root() {
