@@ -167,6 +167,13 @@ spec:
           annotations:
             summary: '{{ $value }} keyspaces of etcd''s API have used 95 % of their quota: soon they take no new keys'
             runbook: docs/operations/runbook.md#what-the-alerts-mean
+        - alert: AshlarLoginsDegraded
+          expr: 'max by (namespace) (ashlar_access_problems) > 0'
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: 'The file access has a problem, or an issuer of tokens is unreachable: some clients cannot log in'
+            runbook: docs/operations/logins.md#failures
         - alert: AshlarAuditLinesLost
           expr: 'sum by (namespace, pod) (increase(ashlar_audit_lines_lost_total[1h])) > 0'
           labels: {severity: warning}

@@ -137,6 +137,8 @@ class AlertsTest {
         "AshlarCertificateExpires, ashlar_certificate_expiry_timestamp_seconds, NaN NaN NaN NaN NaN, 30m, 2h, 0",
         "AshlarBackupMissing,      ashlar_backup_last_timestamp_seconds,        0x200,      30m, 80h, 1",
         "AshlarBackupMissing,      ashlar_backup_last_timestamp_seconds,        0+1800x200, 30m, 80h, 0",
+        "AshlarLoginsDegraded,     ashlar_access_problems,                      1x20,       1m,  16m, 1",
+        "AshlarLoginsDegraded,     ashlar_access_problems,                      1x9 0x9,    1m,  16m, 0",
         "AshlarAuditLinesLost,     ashlar_audit_lines_lost_total,               0x4 1x70,   1m,  30m, 1",
         "AshlarAuditLinesLost,     ashlar_audit_lines_lost_total,               0x4 1x70,   1m,  70m, 0",
         "AshlarRestoreUnfinished,  ashlar_restore_unfinished,                   1x40,       1m,  31m, 1",
