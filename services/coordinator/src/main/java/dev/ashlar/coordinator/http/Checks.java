@@ -148,7 +148,7 @@ final class Checks {
                 return value;
             }
         } catch (NumberFormatException notANumber) {
-            // Told below.
+            // The exception below names the valid range.
         }
         throw bad(name + " must be a number from " + min + " to " + max);
     }

@@ -123,7 +123,7 @@ final class Supervisor {
                 Thread.sleep(ThreadLocalRandom.current().nextLong(pauseMs / 2, pauseMs + 1));
             }
         } catch (InterruptedException closing) {
-            // As above.
+            // The loop that calls this method decides whether the task ends.
         }
         pauseMs *= 2;
     }

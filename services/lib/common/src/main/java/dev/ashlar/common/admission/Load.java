@@ -206,12 +206,12 @@ public final class Load {
         return begin(Resource.KEEP_ALIVES);
     }
 
-    /** Begins a watch. */
+    /** Counts a new watch, or refuses it at the limit. */
     public void watch() {
         check(watches.tryGrow(1));
     }
 
-    /** Ends watches. */
+    /** Stops counting watches that have ended. */
     public void unwatch(int count) {
         watches.release(count);
     }

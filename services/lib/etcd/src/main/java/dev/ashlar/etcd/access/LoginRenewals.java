@@ -41,11 +41,13 @@ public final class LoginRenewals {
         String tail = token.group(2);
         Successor newest = successorOf(tail).orElseGet(() -> new Successor(tail, Long.parseLong(token.group(3))));
         String current = userPart + newest.tail();
-        if (newest.endMs() - nowMs > Logins.VALID_MS - RENEW_AFTER_MS) {
+        if (newest.endMs() - nowMs > UserLogins.VALID_MS - RENEW_AFTER_MS) {
             return current;
         }
-        Optional<String> renewed = Logins.userOf(auth, current, nowMs).map(user -> Logins.token(auth, user, nowMs));
-        renewed.ifPresent(next -> put(tail, new Successor(next.substring(userPart.length()), nowMs + Logins.VALID_MS)));
+        Optional<String> renewed =
+                UserLogins.userOf(auth, current, nowMs).map(user -> UserLogins.token(auth, user, nowMs));
+        renewed.ifPresent(
+                next -> put(tail, new Successor(next.substring(userPart.length()), nowMs + UserLogins.VALID_MS)));
         return renewed.orElse(current);
     }
 

@@ -42,7 +42,8 @@ public final class UserGrants implements Grants {
         if (login.isEmpty()) {
             throw EtcdError.USER_EMPTY.exception();
         }
-        UserGrants grants = of(auth, Logins.userOf(auth, login, nowMs).orElseThrow(EtcdError.INVALID_TOKEN::exception));
+        UserGrants grants =
+                of(auth, UserLogins.userOf(auth, login, nowMs).orElseThrow(EtcdError.INVALID_TOKEN::exception));
         if (!grants.isOwn(request) && !Rights.permits(grants, request)) {
             throw EtcdError.PERMISSION_DENIED.exception();
         }

@@ -36,7 +36,7 @@ public final class UserQuestions {
                     throw EtcdError.AUTH_NOT_ENABLED.exception();
                 }
                 yield AuthenticateResponse.newBuilder()
-                        .setToken(Logins.login(auth, login.getName(), login.getPassword(), nowMs))
+                        .setToken(UserLogins.login(auth, login.getName(), login.getPassword(), nowMs))
                         .build();
             }
             case AuthUserListRequest users ->

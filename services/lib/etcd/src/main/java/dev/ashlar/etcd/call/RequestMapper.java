@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.Message;
 
-import dev.ashlar.etcd.access.Logins;
+import dev.ashlar.etcd.access.UserLogins;
 import dev.ashlar.etcd.access.UserQuestions;
 import dev.ashlar.etcd.proto.AuthChange;
 import dev.ashlar.etcd.proto.AuthDisableRequest;
@@ -91,7 +91,7 @@ public final class RequestMapper {
         AuthChange.Builder change = AuthChange.newBuilder();
         return switch (request) {
             case AuthEnableRequest enable ->
-                Optional.of(change.setEnable(enable).setTokenKey(Logins.newKey()));
+                Optional.of(change.setEnable(enable).setTokenKey(UserLogins.newKey()));
             case AuthDisableRequest disable -> Optional.of(change.setDisable(disable));
             case AuthUserAddRequest add -> Optional.of(change.setUserAdd(add));
             case AuthUserDeleteRequest delete -> Optional.of(change.setUserDelete(delete));

@@ -9,8 +9,8 @@ import io.vertx.core.Vertx;
 
 import dev.ashlar.common.admission.Load;
 import dev.ashlar.common.memory.Reservation;
-import dev.ashlar.etcd.access.Logins;
 import dev.ashlar.etcd.access.Rights;
+import dev.ashlar.etcd.access.UserLogins;
 import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
@@ -160,7 +160,9 @@ final class Calls {
 
     /** The password as it is stored; empty for a user who never logs in by one. */
     private Future<String> stored(String password, boolean none) {
-        return none ? Future.succeededFuture("") : vertx.executeBlocking(() -> Logins.storedPassword(password), false);
+        return none
+                ? Future.succeededFuture("")
+                : vertx.executeBlocking(() -> UserLogins.storedPassword(password), false);
     }
 
     private Future<ByteString> answered(Message answer) {

@@ -16,8 +16,8 @@ import io.vertx.core.Future;
 import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.access.Grants;
 import dev.ashlar.etcd.access.LeaseRights;
-import dev.ashlar.etcd.access.Logins;
 import dev.ashlar.etcd.access.UserGrants;
+import dev.ashlar.etcd.access.UserLogins;
 import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
@@ -225,7 +225,7 @@ public final class EtcdBackend implements Backend {
     private String loginOf(Caller caller) {
         if (isCertifiedUser(caller)) {
             return seen().flatMap(keyspace ->
-                            Logins.ofCertificate(keyspace.auth(), caller.certified(), System.currentTimeMillis()))
+                            UserLogins.ofCertificate(keyspace.auth(), caller.certified(), System.currentTimeMillis()))
                     .orElse("");
         }
         if (permissions.areNeeded() || caller.token().isEmpty()) {

@@ -125,7 +125,10 @@ public class DeclaredKeyspaces {
                         start.awaitsKeyspaces() ? STARTING_LOOK_EVERY_MS : LOOK_EVERY_MS, _ -> look(declared)));
     }
 
-    /** Fails unless this store finds each keyspace. Asks the leader for one name at a time, since a response has all. */
+    /**
+     * Fails unless this store finds each keyspace. Looks the names up in turn, since one response of the leader reports
+     * all keyspaces.
+     */
     private Future<Void> find(List<String> names) {
         backends.start();
         for (int i = 0; i < names.size(); i++) {

@@ -14,7 +14,7 @@ import io.vertx.core.http.HttpServerRequest;
 import dev.ashlar.access.Access;
 import dev.ashlar.access.audit.Actor;
 import dev.ashlar.access.token.Token;
-import dev.ashlar.etcd.access.Logins;
+import dev.ashlar.etcd.access.UserLogins;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.proto.AuthDisableRequest;
 import dev.ashlar.etcd.proto.AuthEnableRequest;
@@ -60,7 +60,7 @@ public class KeyspaceAudit {
     public Actor actor(Caller caller, Optional<AuthRow> auth) {
         if (!access.isOn()) {
             // Each use renews a login, so the expiry in its token does not count.
-            Optional<String> user = auth.flatMap(users -> Logins.userOf(users, caller.token(), 0));
+            Optional<String> user = auth.flatMap(users -> UserLogins.userOf(users, caller.token(), 0));
             return new Actor("", user.orElse(caller.token().isEmpty() ? caller.certified() : ""), caller.address());
         }
         if (caller.token().isEmpty() && !caller.certified().isEmpty()) {

@@ -31,7 +31,7 @@ import dev.ashlar.store.watch.RowSource;
  * entries.
  */
 @Singleton
-public class HistoryRoute {
+public class ShardHistoryRoute {
     private static final int BYTES_MAX = 1 << 20;
 
     private final Vertx vertx;
@@ -39,7 +39,7 @@ public class HistoryRoute {
     private final RouteSupport calls;
 
     @Inject
-    HistoryRoute(Vertx vertx, Replicas replicas, RouteSupport calls) {
+    ShardHistoryRoute(Vertx vertx, Replicas replicas, RouteSupport calls) {
         this.vertx = vertx;
         this.replicas = replicas;
         this.calls = calls;

@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Logins of users, and what they may do afterwards. */
-class LoginsTest {
+class UserLoginsTest {
     private static final long NOW = 1_000_000;
     private static final long MINUTE_MS = 60_000;
     private static final long DAY_MS = 86_400_000;
@@ -22,10 +22,10 @@ class LoginsTest {
     private static AuthRow auth(String password) {
         return AuthRow.newBuilder()
                 .setEnabled(true)
-                .setTokenKey(Logins.newKey())
+                .setTokenKey(UserLogins.newKey())
                 .addUsers(UserEntry.newBuilder()
                         .setName("reader")
-                        .setHashedPassword(Logins.storedPassword(password))
+                        .setHashedPassword(UserLogins.storedPassword(password))
                         .addRoles("apps"))
                 .addRoles(RoleEntry.newBuilder()
                         .setName("apps")
@@ -47,25 +47,25 @@ class LoginsTest {
     @Test
     void tokenNamesItsUserUntilItEnds() {
         AuthRow auth = auth("right");
-        String token = Logins.login(auth, "reader", "right", NOW);
-        assertThat(Logins.userOf(auth, token, NOW)).contains("reader");
-        assertThat(Logins.userOf(auth, token, NOW + DAY_MS)).isEmpty();
-        assertThat(Logins.userOf(auth, token + "x", NOW)).isEmpty();
-        assertThat(Logins.userOf(auth, "?.1.x", 0)).isEmpty();
-        assertThat(Logins.userOf(auth, "", NOW)).isEmpty();
-        assertThatThrownBy(() -> Logins.login(auth, "reader", "wrong", NOW)).isInstanceOf(EtcdException.class);
-        assertThatThrownBy(() -> Logins.login(auth, "nobody", "right", NOW)).isInstanceOf(EtcdException.class);
+        String token = UserLogins.login(auth, "reader", "right", NOW);
+        assertThat(UserLogins.userOf(auth, token, NOW)).contains("reader");
+        assertThat(UserLogins.userOf(auth, token, NOW + DAY_MS)).isEmpty();
+        assertThat(UserLogins.userOf(auth, token + "x", NOW)).isEmpty();
+        assertThat(UserLogins.userOf(auth, "?.1.x", 0)).isEmpty();
+        assertThat(UserLogins.userOf(auth, "", NOW)).isEmpty();
+        assertThatThrownBy(() -> UserLogins.login(auth, "reader", "wrong", NOW)).isInstanceOf(EtcdException.class);
+        assertThatThrownBy(() -> UserLogins.login(auth, "nobody", "right", NOW)).isInstanceOf(EtcdException.class);
     }
 
     @Test
     void newPasswordEndsEarlierTokens() {
         AuthRow before = auth("old");
-        String token = Logins.login(before, "reader", "old", NOW);
+        String token = UserLogins.login(before, "reader", "old", NOW);
         AuthRow after = before.toBuilder()
-                .setUsers(0, before.getUsers(0).toBuilder().setHashedPassword(Logins.storedPassword("new")))
+                .setUsers(0, before.getUsers(0).toBuilder().setHashedPassword(UserLogins.storedPassword("new")))
                 .build();
-        assertThat(Logins.userOf(after, token, NOW)).isEmpty();
-        assertThat(Logins.userOf(after.toBuilder().clearUsers().build(), token, NOW))
+        assertThat(UserLogins.userOf(after, token, NOW)).isEmpty();
+        assertThat(UserLogins.userOf(after.toBuilder().clearUsers().build(), token, NOW))
                 .isEmpty();
     }
 
@@ -73,17 +73,18 @@ class LoginsTest {
     void eachUseRenewsATokenUntilItHasBeenIdleForAnHour() {
         AuthRow auth = auth("right");
         LoginRenewals store = new LoginRenewals();
-        String token = Logins.login(auth, "reader", "right", NOW);
+        String token = UserLogins.login(auth, "reader", "right", NOW);
 
         long now = NOW;
         for (; now < NOW + DAY_MS; now += 4 * MINUTE_MS) {
-            assertThat(Logins.userOf(auth, store.renew(auth, token, now), now)).contains("reader");
+            assertThat(UserLogins.userOf(auth, store.renew(auth, token, now), now))
+                    .contains("reader");
         }
         now += 50 * MINUTE_MS;
-        assertThat(Logins.userOf(auth, store.renew(auth, token, now), now)).contains("reader");
+        assertThat(UserLogins.userOf(auth, store.renew(auth, token, now), now)).contains("reader");
 
         now += 61 * MINUTE_MS;
-        assertThat(Logins.userOf(auth, store.renew(auth, token, now), now)).isEmpty();
+        assertThat(UserLogins.userOf(auth, store.renew(auth, token, now), now)).isEmpty();
     }
 
     @Test
@@ -93,21 +94,22 @@ class LoginsTest {
                 .addUsers(one.getUsers(0).toBuilder().setName("root"))
                 .build();
         LoginRenewals store = new LoginRenewals();
-        String token = Logins.login(auth, "reader", "right", NOW);
+        String token = UserLogins.login(auth, "reader", "right", NOW);
         long now = NOW + 30 * MINUTE_MS;
         assertThat(store.renew(auth, token, now)).isNotEqualTo(token);
         String asRoot = "cm9vdA" + token.substring(token.indexOf('.'));
-        AuthRow otherKeyspace = auth.toBuilder().setTokenKey(Logins.newKey()).build();
+        AuthRow otherKeyspace =
+                auth.toBuilder().setTokenKey(UserLogins.newKey()).build();
         AuthRow newPassword = auth.toBuilder()
-                .setUsers(0, auth.getUsers(0).toBuilder().setHashedPassword(Logins.storedPassword("new")))
+                .setUsers(0, auth.getUsers(0).toBuilder().setHashedPassword(UserLogins.storedPassword("new")))
                 .build();
 
         for (long later : new long[] {now, now + 10 * MINUTE_MS}) {
-            assertThat(Logins.userOf(auth, store.renew(auth, asRoot, later), later))
+            assertThat(UserLogins.userOf(auth, store.renew(auth, asRoot, later), later))
                     .isEmpty();
-            assertThat(Logins.userOf(otherKeyspace, store.renew(otherKeyspace, token, later), later))
+            assertThat(UserLogins.userOf(otherKeyspace, store.renew(otherKeyspace, token, later), later))
                     .isEmpty();
-            assertThat(Logins.userOf(newPassword, store.renew(newPassword, token, later), later))
+            assertThat(UserLogins.userOf(newPassword, store.renew(newPassword, token, later), later))
                     .isEmpty();
             assertThat(store.renew(auth, "no token", later)).isEqualTo("no token");
         }

@@ -21,14 +21,14 @@ import dev.ashlar.mvcc.EtcdError;
  * knows the tokens of the others. A new password ends the tokens of before, and so does the deletion of the user. The
  * clients' libraries then log in again by themselves. {@link LoginRenewals} keeps a token valid while it is in use.
  */
-public final class Logins {
+public final class UserLogins {
     static final long VALID_MS = 3_600_000;
 
     private static final int KEY_BYTES = 32;
     private static final String ALGORITHM = "HmacSHA256";
     private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
 
-    private Logins() {}
+    private UserLogins() {}
 
     /** A new key for the tokens. */
     public static ByteString newKey() {
