@@ -1,14 +1,11 @@
 package dev.ashlar.coordinator.http;
 
-import java.util.concurrent.atomic.LongAdder;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -18,9 +15,9 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import dev.ashlar.access.Access;
 import dev.ashlar.access.answer.UnroutedRequests;
 import dev.ashlar.access.filter.AccessFilter;
+import dev.ashlar.access.filter.AccessMetrics;
 import dev.ashlar.access.filter.Origins;
 import dev.ashlar.access.filter.RuleTable;
-import dev.ashlar.access.login.Logins;
 import dev.ashlar.coordinator.boot.CoordinatorConfig;
 import dev.ashlar.node.login.LoginSettings;
 import dev.ashlar.node.login.LoginSetup;
@@ -55,14 +52,12 @@ public class AccessRoute {
             .peer("GET HEAD POST PUT DELETE", "/internal/{call}")
             .build();
 
-    private final Access access;
     private final MeterRegistry metrics;
     private final Origins origins;
     private final AccessFilter filter;
 
     @Inject
     AccessRoute(Access access, MeterRegistry metrics, CoordinatorConfig config) {
-        this.access = access;
         this.metrics = metrics;
         this.origins = Origins.of(config.corsOrigins());
         this.filter = access.filter(RULES, origins);
@@ -72,32 +67,12 @@ public class AccessRoute {
         origins.register(router);
         router.route().order(AccessFilter.ORDER).handler(filter::handle);
         UnroutedRequests.register(router);
-        count("unauthenticated", filter, AccessFilter::unauthenticated);
-        count("forbidden", filter, AccessFilter::forbidden);
-        count("slowed", filter, AccessFilter::slowed);
-        access.logins().ifPresent(this::measure);
+        AccessMetrics.register(filter, metrics);
     }
 
     /** Whether the token of a long-running request still authorizes it. See {@link AccessFilter#refusalNow}. */
     boolean stillPermits(HttpServerRequest request, String path) {
         return filter.refusalNow(request, path).isEmpty();
-    }
-
-    private void measure(Logins logins) {
-        logins.counters((result, count) -> FunctionCounter.builder("ashlar_logins", count, LongAdder::sum)
-                .description("Requests whose token had to be verified, by result")
-                .tag("result", result)
-                .register(metrics));
-        Gauge.builder("ashlar_access_problems", () -> logins.warnings().size())
-                .description("Warnings about invalid lines of the file access and unreachable issuers")
-                .register(metrics);
-    }
-
-    private void count(String reason, AccessFilter filter, java.util.function.ToDoubleFunction<AccessFilter> count) {
-        FunctionCounter.builder("ashlar_access_refused", filter, count)
-                .description("Requests refused by the access filter, by reason")
-                .tag("reason", reason)
-                .register(metrics);
     }
 
     /** The settings of the coordinator as {@link Access}. */

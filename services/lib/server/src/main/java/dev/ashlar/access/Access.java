@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -17,6 +18,7 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.RequestOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -197,6 +199,13 @@ public final class Access implements AutoCloseable {
         }
         Optional<Token> login = loginOf(text);
         return login.isPresent() ? login : tokens().find(text);
+    }
+
+    /** Like {@link #tokenOf(String)}, for a request's token. Hashes it only if the connection has not presented it. */
+    public Optional<Token> tokenOf(HttpServerRequest request) {
+        String header = Objects.requireNonNullElse(request.getHeader(HttpHeaders.AUTHORIZATION), "");
+        Optional<Token> cached = AccessFilter.cachedToken(request, header, tokens());
+        return cached.isPresent() ? cached : tokenOf(AccessFilter.bearerToken(header));
     }
 
     /** Looks up a token only among the verified logins. */

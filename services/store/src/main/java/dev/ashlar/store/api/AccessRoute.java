@@ -1,15 +1,12 @@
 package dev.ashlar.store.api;
 
 import java.util.Optional;
-import java.util.concurrent.atomic.LongAdder;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.Channel;
 import io.vertx.core.Vertx;
@@ -21,10 +18,10 @@ import dev.ashlar.access.Access;
 import dev.ashlar.access.answer.UnroutedRequests;
 import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.access.filter.AccessFilter;
+import dev.ashlar.access.filter.AccessMetrics;
 import dev.ashlar.access.filter.Origins;
 import dev.ashlar.access.filter.Permission;
 import dev.ashlar.access.filter.RuleTable;
-import dev.ashlar.access.login.Logins;
 import dev.ashlar.common.admission.ConcurrencyLimit;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.query.PercentDecoder;
@@ -40,7 +37,6 @@ import dev.ashlar.store.config.StoreConfig;
  */
 @Singleton
 public class AccessRoute {
-    private final Access access;
     private final AccessFilter filter;
     private final Origins origins;
     private final StoreAdmission admission;
@@ -48,7 +44,6 @@ public class AccessRoute {
 
     @Inject
     AccessRoute(Access access, StoreConfig config, StoreAdmission admission, MeterRegistry metrics) {
-        this.access = access;
         this.admission = admission;
         this.origins = Origins.of(config.corsOrigins());
         this.filter = access.filter(rules(), origins);
@@ -64,20 +59,7 @@ public class AccessRoute {
         router.route().order(AccessFilter.ORDER).handler(filter::handle);
         UnroutedRequests.register(router);
         admission.register(router, metrics);
-        count("unauthenticated", filter, AccessFilter::unauthenticated);
-        count("forbidden", filter, AccessFilter::forbidden);
-        count("slowed", filter, AccessFilter::slowed);
-        access.logins().ifPresent(this::measure);
-    }
-
-    private void measure(Logins logins) {
-        logins.counters((result, count) -> FunctionCounter.builder("ashlar_logins", count, LongAdder::sum)
-                .description("Requests whose token had to be verified, by result")
-                .tag("result", result)
-                .register(metrics));
-        Gauge.builder("ashlar_access_problems", () -> logins.warnings().size())
-                .description("Warnings about invalid lines of the file access and unreachable issuers")
-                .register(metrics);
+        AccessMetrics.register(filter, metrics);
     }
 
     /**
@@ -108,13 +90,6 @@ public class AccessRoute {
     /** Whether the request's token has a permission. See {@link AccessFilter#permits}. */
     public boolean permits(HttpServerRequest request, Permission need) {
         return filter.permits(request, need);
-    }
-
-    private void count(String reason, AccessFilter filter, java.util.function.ToDoubleFunction<AccessFilter> count) {
-        FunctionCounter.builder("ashlar_access_refused", filter, count)
-                .description("Requests refused by the access filter, by reason")
-                .tag("reason", reason)
-                .register(metrics);
     }
 
     /**

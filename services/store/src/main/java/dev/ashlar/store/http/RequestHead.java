@@ -1,5 +1,8 @@
 package dev.ashlar.store.http;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +23,8 @@ record RequestHead(
 
     private static final String VERSION = " HTTP/1.1";
     private static final int LENGTH_DIGITS_MAX = 9;
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+    private static final long EACH_BYTE = 0x0101_0101_0101_0101L;
 
     /**
      * Headers of clients, proxies and tracers that never change the response to a GET. The fast path for simple GETs
@@ -82,10 +87,7 @@ record RequestHead(
         Parsed head() {
             int firstEnd = -1;
             for (int from = 0; ; ) {
-                int end = from;
-                while (end < length && in[end] >= ' ' && in[end] <= '~') {
-                    end++;
-                }
+                int end = endOfPrintable(from);
                 if (end < length && in[end] != '\r') {
                     return NoHead.UNUSUAL;
                 }
@@ -107,6 +109,23 @@ record RequestHead(
                 }
                 from = end + 2;
             }
+        }
+
+        /** Skips printable ASCII. A JWT is most of its request, so this checks eight bytes at a time. */
+        private int endOfPrintable(int from) {
+            int end = from;
+            while (end + Long.BYTES <= length && isPrintable((long) LONGS.get(in, end))) {
+                end += Long.BYTES;
+            }
+            while (end < length && in[end] >= ' ' && in[end] <= '~') {
+                end++;
+            }
+            return end;
+        }
+
+        /** The subtraction sets the high bit of a byte below the space and of 0xff; the addition that of 0x7f to 0xfe. */
+        private static boolean isPrintable(long bytes) {
+            return (((bytes - ' ' * EACH_BYTE) | (bytes + EACH_BYTE)) & (EACH_BYTE << 7)) == 0;
         }
 
         private boolean isRequestLine(int end) {

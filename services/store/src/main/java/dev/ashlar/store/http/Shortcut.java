@@ -225,7 +225,8 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
             isTaken = false;
             if (!hasLeft) {
                 ByteBuf response = context.alloc().ioBuffer(head.length() + body.length);
-                response.writeCharSequence(head, StandardCharsets.ISO_8859_1);
+                // writeCharSequence would store each byte with a call of its own.
+                response.writeBytes(head.toString().getBytes(StandardCharsets.ISO_8859_1));
                 var unused = context.writeAndFlush(response.writeBytes(body));
                 leaveWhenPaused();
             }

@@ -41,6 +41,21 @@ class RequestHeadTest {
                         new RequestHead("PUT", "/v1/kv/a%20b", bytes.length, 12, Optional.of("Bearer t"), true)));
     }
 
+    @Test
+    void onlyPrintableAsciiIsAcceptedAtAnyPositionOfALongValue() {
+        String start = "GET / HTTP/1.1|Authorization: ";
+        for (int position = 0; position < 24; position++) {
+            for (int value = 0; value <= 0xff; value++) {
+                byte[] request = bytes(start + "~".repeat(24) + "||");
+                request[bytes(start).length + position] = (byte) value;
+
+                assertThat(RequestHead.parse(request, request.length) instanceof RequestHead.Whole)
+                        .as("byte %d at %d", value, position)
+                        .isEqualTo(value >= ' ' && value <= '~');
+            }
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

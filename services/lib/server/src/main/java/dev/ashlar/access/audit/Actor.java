@@ -25,18 +25,21 @@ public record Actor(String token, String user, String address) {
     /** Header that identifies the original client of a request that a coordinator relays. Trusted only from a peer. */
     public static final String HEADER = "Ashlar-Actor";
 
-    /** Identifies the sender of an HTTP request. Hashes the token, so avoid it on fast paths. */
+    /** Identifies the sender of an HTTP request. */
     public static Actor of(Access access, HttpServerRequest request) {
-        Optional<Token> token = access.tokenOf(bearerToken(request));
-        return Optional.ofNullable(request.getHeader(HEADER))
-                .filter(relayed -> token.filter(Token::isPeer).isPresent())
-                .flatMap(Actor::parse)
-                .orElseGet(() -> new Actor(
-                        token.filter(valid -> access.isOn()).map(Token::name).orElse(""),
-                        "",
-                        Optional.ofNullable(request.connection().remoteAddress())
-                                .map(SocketAddress::hostAddress)
-                                .orElse("")));
+        Optional<Token> token = access.tokenOf(request);
+        if (token.isPresent() && token.get().isPeer()) {
+            Optional<Actor> relayed =
+                    Optional.ofNullable(request.getHeader(HEADER)).flatMap(Actor::parse);
+            if (relayed.isPresent()) {
+                return relayed.get();
+            }
+        }
+        SocketAddress remote = request.connection().remoteAddress();
+        return new Actor(
+                token.isPresent() && access.isOn() ? token.get().name() : "",
+                "",
+                remote == null || remote.hostAddress() == null ? "" : remote.hostAddress());
     }
 
     /** Returns the bearer token of a request, or an empty string. */

@@ -20,13 +20,21 @@ public final class LogLine {
     /** Adds a field without truncating its value, whose length the caller has limited. */
     public LogLine addWhole(String name, String value) {
         if (!value.isEmpty()) {
-            line.append(line.isEmpty() ? "" : " ").append(name).append('=').append(quote(value));
+            begin(name).append(quote(value));
         }
         return this;
     }
 
     public LogLine add(String name, long value) {
-        return add(name, Long.toString(value));
+        begin(name).append(value);
+        return this;
+    }
+
+    private StringBuilder begin(String name) {
+        if (!line.isEmpty()) {
+            line.append(' ');
+        }
+        return line.append(name).append('=');
     }
 
     /** Truncates, quotes and escapes a value for logging. Also usable within a free-text message. */

@@ -153,19 +153,31 @@ public final class AccessFilter {
         if (login.isPresent()) {
             return login;
         }
-        if (request.connection() instanceof ConnectionBase connection) {
-            CachedCredential accepted = connection.channel().attr(ACCEPTED).get();
-            if (accepted != null && accepted.matches(table.edition(), header)) {
-                return Optional.of(accepted.token());
-            }
+        Optional<Token> cached = cachedToken(request, header, table);
+        if (cached.isPresent()) {
+            return cached;
         }
         Optional<Token> token = find(table, header);
         token.ifPresent(found -> cacheCredential(request, new CachedCredential(table.edition(), header, found)));
         return token;
     }
 
+    /** Returns the static token of this header, if it is the last one that the request's connection has presented. */
+    public static Optional<Token> cachedToken(HttpServerRequest request, String header, TokenTable table) {
+        CachedCredential accepted = request.connection() instanceof ConnectionBase connection
+                ? connection.channel().attr(ACCEPTED).get()
+                : null;
+        return accepted != null && accepted.matches(table.edition(), header)
+                ? Optional.of(accepted.token())
+                : Optional.empty();
+    }
+
     private static ApiException tokenRevoked() {
         return new ApiException(ErrorCode.UNAUTHENTICATED, "the token is no longer valid");
+    }
+
+    Optional<Logins> logins() {
+        return logins;
     }
 
     /** Number of requests refused with 401 since the process started. */
@@ -270,11 +282,9 @@ public final class AccessFilter {
             permitLogin(request, path, login.get());
             return true;
         }
-        CachedCredential before = request.connection() instanceof ConnectionBase connection
-                ? connection.channel().attr(ACCEPTED).get()
-                : null;
-        if (before != null && before.matches(table.edition(), header)) {
-            permit(request, path, before.token());
+        Optional<Token> cached = cachedToken(request, header, table);
+        if (cached.isPresent()) {
+            permit(request, path, cached.get());
             return true;
         }
         Optional<Token> found = find(table, header);
@@ -400,14 +410,20 @@ public final class AccessFilter {
     }
 
     private Optional<Token> loginOf(String header) {
-        return logins.isPresent() ? logins.get().find(bearerToken(header)) : Optional.empty();
+        return logins.isPresent() ? logins.get().find(header.stripTrailing(), tokenStart(header)) : Optional.empty();
     }
 
     /** Returns the token in an {@code Authorization} header, or an empty string if its scheme is not {@code Bearer}. */
     public static String bearerToken(String header) {
-        return header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
-                ? header.substring(SCHEME.length()).strip()
-                : "";
+        return header.substring(tokenStart(header)).stripTrailing();
+    }
+
+    private static int tokenStart(String header) {
+        int start = header.regionMatches(true, 0, SCHEME, 0, SCHEME.length()) ? SCHEME.length() : header.length();
+        while (start < header.length() && Character.isWhitespace(header.charAt(start))) {
+            start++;
+        }
+        return start;
     }
 
     private static boolean hasClientCertificate(HttpServerRequest request) {

@@ -64,12 +64,23 @@ public final class Logins implements AutoCloseable {
 
     /** Whether a token has the form of a JWT, whose header is a JSON object in base64 and ends with a dot. */
     public static boolean isJwt(String text) {
-        return text.startsWith("e") && text.indexOf('.') > 0;
+        return isJwt(text, 0);
+    }
+
+    private static boolean isJwt(String text, int from) {
+        return text.startsWith("e", from) && text.indexOf('.', from) > 0;
     }
 
     /** Returns the permissions of a token that is verified and still valid; otherwise empty. */
     public Optional<Token> find(String text) {
-        return isJwt(text) ? cache.find(new TokenText(text), file.list(), clockMs.getAsLong()) : Optional.empty();
+        return find(text, 0);
+    }
+
+    /** Like {@link #find(String)}, for the token that is the rest of a header from the given index. */
+    public Optional<Token> find(String header, int from) {
+        return isJwt(header, from)
+                ? cache.find(new TokenText(header, from), file.list(), clockMs.getAsLong())
+                : Optional.empty();
     }
 
     /**

@@ -12,19 +12,26 @@ final class TokenText {
     private static final int HASHED_CHARS = 12;
 
     private final String text;
+    private final int from;
 
     TokenText(String text) {
-        this.text = text;
+        this(text, 0);
+    }
+
+    /** The token at the end of a header, without a copy of it. */
+    TokenText(String header, int from) {
+        this.text = header;
+        this.from = from;
     }
 
     int length() {
-        return text.length();
+        return text.length() - from;
     }
 
     @Override
     public int hashCode() {
-        int hash = text.length();
-        for (int i = Math.max(0, text.length() - HASHED_CHARS); i < text.length(); i++) {
+        int hash = length();
+        for (int i = Math.max(from, text.length() - HASHED_CHARS); i < text.length(); i++) {
             hash = 31 * hash + text.charAt(i);
         }
         return hash;
@@ -32,13 +39,13 @@ final class TokenText {
 
     @Override
     public boolean equals(Object other) {
-        if (!(other instanceof TokenText that) || that.text.length() != text.length()) {
+        if (!(other instanceof TokenText that) || that.length() != length()) {
             return false;
         }
         int difference = 0;
-        for (int i = Math.max(0, text.length() - CONSTANT_TIME_CHARS); i < text.length(); i++) {
-            difference |= text.charAt(i) ^ that.text.charAt(i);
+        for (int i = Math.max(0, length() - CONSTANT_TIME_CHARS); i < length(); i++) {
+            difference |= text.charAt(from + i) ^ that.text.charAt(that.from + i);
         }
-        return difference == 0 && text.equals(that.text);
+        return difference == 0 && text.regionMatches(from, that.text, that.from, length());
     }
 }

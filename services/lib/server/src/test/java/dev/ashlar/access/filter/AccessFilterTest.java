@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 import io.vertx.core.Future;
@@ -23,13 +24,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.access.audit.Actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The access filter of a process that asks for tokens, over real sockets. */
 class AccessFilterTest {
     private static final String READER = "reader-reader-reader-reader-reader-reader";
+    private static final String PEER = "one-of-us-one-of-us-one-of-us-one-of-us";
 
+    private final List<Actor> actors = new CopyOnWriteArrayList<>();
     private final Vertx vertx = Vertx.vertx();
     private final HttpClient client = HttpClient.newHttpClient();
     private Access access;
@@ -42,7 +46,7 @@ class AccessFilterTest {
                 directory.resolve("tokens.json"),
                 "{\"tokens\":[{\"name\":\"reader\",\"token_sha256\":\"" + hash
                         + "\",\"grants\":[{\"prefix\":\"\",\"role\":\"read\"}]}]}");
-        Path peer = Files.writeString(directory.resolve("peer-token"), "one-of-us-one-of-us-one-of-us-one-of-us\n");
+        Path peer = Files.writeString(directory.resolve("peer-token"), PEER + "\n");
         access = Access.of("on", Optional.of(tokens.toString()), Optional.of(peer.toString()), "127.0.0.1");
         access.check();
         Origins origins = Origins.of(Optional.of(List.of("http://app.test")));
@@ -53,6 +57,10 @@ class AccessFilterTest {
                 .writeKey("PUT", "/v1/kv/{key}")
                 .build();
         AccessFilter filter = access.filter(rules, origins);
+        router.route().order(AccessFilter.ORDER).handler(routing -> {
+            actors.add(Actor.of(access, routing.request()));
+            routing.next();
+        });
         router.route().order(AccessFilter.ORDER).handler(filter::handle);
         router.route().handler(routing -> routing.response().end("served"));
         server = join(vertx.createHttpServer().requestHandler(router).listen(0, "127.0.0.1"));
@@ -73,6 +81,17 @@ class AccessFilterTest {
         assertThat(forbidden.statusCode()).isEqualTo(403);
         assertThat(challenge(forbidden)).isEqualTo("Bearer realm=\"ashlar\", error=\"insufficient_scope\"");
         assertThat(send("GET", "Authorization", "Bearer " + READER).body()).isEqualTo("served");
+    }
+
+    @Test
+    void theActorIsThatOfEachRequestOnASharedConnection() throws Exception {
+        send("GET", "Authorization", "Bearer " + READER);
+        send("GET", "Authorization", "Bearer " + READER, Actor.HEADER, "root@10.0.0.1");
+        send("GET", "Authorization", "Bearer wrong");
+        send("GET");
+        send("GET", "Authorization", "bearer   " + PEER, Actor.HEADER, "root@10.0.0.1");
+
+        assertThat(actors).extracting(Actor::token).containsExactly("reader", "reader", "", "", "root");
     }
 
     @Test

@@ -109,9 +109,23 @@ class LoginsTest {
         assertThat(logIn(TOKEN, "a", identity(ANA))).isEmpty();
 
         for (int i = 0; i < TOKEN.length(); i++) {
-            assertThat(logins.find(TOKEN.substring(0, i) + "X" + TOKEN.substring(i + 1)))
-                    .isEmpty();
+            String other = TOKEN.substring(0, i) + "X" + TOKEN.substring(i + 1);
+            assertThat(logins.find(other)).isEmpty();
+            assertThat(logins.find("Bearer " + other, 7)).isEmpty();
         }
+    }
+
+    @Test
+    void aTokenIsFoundOnlyAsTheWholeRestOfAHeader() {
+        assertThat(logIn(TOKEN, "a", identity(ANA))).isEmpty();
+        String header = "Bearer " + TOKEN;
+
+        for (int from = 0; from <= header.length() + 1; from++) {
+            assertThat(logins.find(header, from).isPresent())
+                    .as("from %d", from)
+                    .isEqualTo(from == 7);
+        }
+        assertThat(logins.find(header + "A", 7)).isEmpty();
     }
 
     @Test

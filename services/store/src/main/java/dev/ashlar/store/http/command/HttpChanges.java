@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 
 import dev.ashlar.store.audit.Author;
@@ -28,24 +29,26 @@ public final class HttpChanges {
     /** Logs the changes of a command when it ends. */
     public static void follow(Author author, CommandCall call, Future<Result<KvResult>> result) {
         if (author.isLogged()) {
-            follow(author, List.of(call), result.map(one -> List.of(one)));
+            author.follow(result, done -> of(List.of(call), done.map(one -> List.of(one))));
         }
     }
 
     /** Logs the changes of several commands, whose results have the same order. */
     static void follow(Author author, List<CommandCall> calls, Future<List<Result<KvResult>>> results) {
-        author.follow(results, done -> {
-            HttpChanges changes = new HttpChanges();
-            for (int i = 0; i < calls.size(); i++) {
-                KvCommand command = calls.get(i).command();
-                if (done.failed() || isUnknown(done.result().get(i))) {
-                    changes.possible(command);
-                } else if (done.result().get(i) instanceof Result.Served<KvResult> served) {
-                    changes.applied(command, served.value());
-                }
+        author.follow(results, done -> of(calls, done));
+    }
+
+    private static List<Change> of(List<CommandCall> calls, AsyncResult<List<Result<KvResult>>> done) {
+        HttpChanges changes = new HttpChanges();
+        for (int i = 0; i < calls.size(); i++) {
+            KvCommand command = calls.get(i).command();
+            if (done.failed() || isUnknown(done.result().get(i))) {
+                changes.possible(command);
+            } else if (done.result().get(i) instanceof Result.Served<KvResult> served) {
+                changes.applied(command, served.value());
             }
-            return changes.found;
-        });
+        }
+        return changes.found;
     }
 
     private static boolean isUnknown(Result<KvResult> result) {
