@@ -59,6 +59,7 @@ class PlainRequests implements Shortcut.FastPath {
     private final RequestMetrics metrics;
     private final Counter served;
     private final Account account;
+    private final AuthorizationTable authorizations = new AuthorizationTable();
 
     @Inject
     PlainRequests(
@@ -93,7 +94,7 @@ class PlainRequests implements Shortcut.FastPath {
         ConnectionGuard.beforeFirstRead((first, requestRead) -> {
             if (first.channel().localAddress() instanceof InetSocketAddress local && local.getPort() == port) {
                 var unused = ConnectionMemory.of(first.channel(), account);
-                Shortcut.add(first, this, requestRead);
+                Shortcut.add(first, this, authorizations, requestRead);
             }
         });
     }

@@ -22,6 +22,7 @@ record RequestHead(
     static final int BYTES_MAX = 4 << 10;
 
     private static final String VERSION = " HTTP/1.1";
+    private static final String AUTHORIZATION = "authorization: ";
     private static final int LENGTH_DIGITS_MAX = 9;
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
     private static final long EACH_BYTE = 0x0101_0101_0101_0101L;
@@ -67,21 +68,24 @@ record RequestHead(
         UNUSUAL
     }
 
-    static Parsed parse(byte[] bytes, int length) {
-        return new Parser(bytes, length).head();
+    /** Parses the start of a request. The result does not depend on {@code known}, which only saves work. */
+    static Parsed parse(byte[] bytes, int length, KnownAuthorization known) {
+        return new Parser(bytes, length, known).head();
     }
 
     private static final class Parser {
         private final byte[] in;
         private final int length;
+        private final KnownAuthorization known;
         private int hosts;
         private int bodyBytes = -1;
         private Optional<String> authorization = Optional.empty();
         private boolean isPlain = true;
 
-        Parser(byte[] in, int length) {
+        Parser(byte[] in, int length, KnownAuthorization known) {
             this.in = in;
             this.length = length;
+            this.known = known;
         }
 
         Parsed head() {
@@ -107,8 +111,29 @@ record RequestHead(
                 } else if (!header(from, end)) {
                     return NoHead.UNUSUAL;
                 }
-                from = end + 2;
+                from = skipKnownAuthorization(end + 2);
             }
+        }
+
+        /** Accepts the header line at this index if it repeats the known value. Returns where parsing continues. */
+        private int skipKnownAuthorization(int from) {
+            int value = from + AUTHORIZATION.length();
+            int end = value + known.value().length();
+            boolean isRepeated = end + 1 < length
+                    && is(AUTHORIZATION, from, value)
+                    && in[end] == '\r'
+                    && in[end + 1] == '\n'
+                    && known.isAt(in, value);
+            if (!isRepeated) {
+                return from;
+            }
+            authorization(known.value());
+            return end + 2;
+        }
+
+        private void authorization(String value) {
+            isPlain &= authorization.isEmpty();
+            authorization = Optional.of(value);
         }
 
         /** Skips printable ASCII. A JWT is most of its request, so this checks eight bytes at a time. */
@@ -177,8 +202,7 @@ record RequestHead(
                 bodyBytes = number(value, end);
                 return isFirst && bodyBytes >= 0;
             } else if (is("authorization", from, colon)) {
-                isPlain &= authorization.isEmpty();
-                authorization = Optional.of(text(value, end));
+                authorization(text(value, end));
             } else if (is("connection", from, colon)) {
                 return is("keep-alive", value, end);
             } else if (is("transfer-encoding", from, colon)

@@ -1,6 +1,7 @@
 package dev.ashlar.store.http;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 import io.netty.buffer.ByteBuf;
@@ -63,6 +64,7 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
     }
 
     private final FastPath fastPath;
+    private final AuthorizationTable authorizations;
     private final Runnable requestRead;
     private ChannelHandlerContext context;
     /**
@@ -76,12 +78,16 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
      */
     private long bodyLeft;
 
+    /** The slot of {@link #authorizations} that probably has the token of this connection's next request. */
+    private int slot = AuthorizationTable.NO_SLOT;
+
     private boolean isTaken;
     private boolean isPaused;
     private boolean isAtDecoder;
     private boolean hasLeft;
 
-    private Shortcut(FastPath fastPath, Runnable requestRead) {
+    private Shortcut(FastPath fastPath, AuthorizationTable authorizations, Runnable requestRead) {
+        this.authorizations = authorizations;
         this.fastPath = fastPath;
         this.requestRead = requestRead;
     }
@@ -92,10 +98,13 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
      * @param first the pipeline's first handler; the new handler goes after it, or after the TLS handler if present
      * @param requestRead called for each request that bypasses Netty's HTTP decoder
      */
-    static void add(ChannelHandlerContext first, FastPath fastPath, Runnable requestRead) {
+    static void add(
+            ChannelHandlerContext first, FastPath fastPath, AuthorizationTable authorizations, Runnable requestRead) {
         ChannelPipeline pipeline = first.pipeline();
         pipeline.addAfter(
-                pipeline.get("ssl") == null ? first.name() : "ssl", null, new Shortcut(fastPath, requestRead));
+                pipeline.get("ssl") == null ? first.name() : "ssl",
+                null,
+                new Shortcut(fastPath, authorizations, requestRead));
     }
 
     @Override
@@ -151,9 +160,10 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
         } else {
             byte[] bytes = new byte[Math.min(unread.readableBytes(), RequestHead.BYTES_MAX)];
             unread.getBytes(unread.readerIndex(), bytes);
-            RequestHead.Parsed parsed = RequestHead.parse(bytes, bytes.length);
+            KnownAuthorization known = authorizations.get(slot);
+            RequestHead.Parsed parsed = RequestHead.parse(bytes, bytes.length, known);
             if (parsed instanceof RequestHead.Whole whole) {
-                request(whole.head(), bytes);
+                request(whole.head(), bytes, known);
             } else if (parsed == RequestHead.NoHead.UNUSUAL) {
                 leave();
             } else if (!unread.isReadable()) {
@@ -162,7 +172,7 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void request(RequestHead head, byte[] bytes) {
+    private void request(RequestHead head, byte[] bytes, KnownAuthorization known) {
         if (!head.isPlain() || head.bodyBytes() > 0 || !fastPath.wants(head)) {
             isAtDecoder = true;
             bodyLeft = head.bytes() + head.bodyBytes();
@@ -173,7 +183,8 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
             take(head.bytes()).release();
             requestRead.run();
             isTaken = true;
-            fastPath.take(context.channel(), head, new Taken(bytes));
+            Optional<String> newToken = known.wasFoundIn(head) ? Optional.empty() : head.authorization();
+            fastPath.take(context.channel(), head, new Taken(bytes, newToken));
         }
     }
 
@@ -215,14 +226,19 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
      */
     private final class Taken implements Reply {
         private final byte[] request;
+        private final Optional<String> newToken;
 
-        Taken(byte[] request) {
+        Taken(byte[] request, Optional<String> newToken) {
             this.request = request;
+            this.newToken = newToken;
         }
 
         @Override
         public void respond(CharSequence head, byte[] body) {
             isTaken = false;
+            if (newToken.isPresent()) {
+                slot = authorizations.add(newToken.get());
+            }
             if (!hasLeft) {
                 ByteBuf response = context.alloc().ioBuffer(head.length() + body.length);
                 // writeCharSequence would store each byte with a call of its own.

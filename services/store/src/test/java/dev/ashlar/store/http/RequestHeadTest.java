@@ -1,6 +1,8 @@
 package dev.ashlar.store.http;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
@@ -14,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static dev.ashlar.store.http.KnownAuthorization.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class RequestHeadTest {
@@ -25,7 +28,11 @@ class RequestHeadTest {
     }
 
     private static RequestHead.Parsed parse(String lines) {
-        return RequestHead.parse(bytes(lines), bytes(lines).length);
+        return RequestHead.parse(bytes(lines), bytes(lines).length, NONE);
+    }
+
+    private static RequestHead head(String lines, KnownAuthorization known) {
+        return ((RequestHead.Whole) RequestHead.parse(bytes(lines), bytes(lines).length, known)).head();
     }
 
     @Test
@@ -33,7 +40,7 @@ class RequestHeadTest {
         byte[] bytes = bytes(PUT);
 
         for (int length = 0; length < bytes.length; length++) {
-            assertThat(RequestHead.parse(bytes, length)).isEqualTo(RequestHead.NoHead.INCOMPLETE);
+            assertThat(RequestHead.parse(bytes, length, NONE)).isEqualTo(RequestHead.NoHead.INCOMPLETE);
         }
 
         assertThat(parse(PUT + "body\n"))
@@ -49,7 +56,7 @@ class RequestHeadTest {
                 byte[] request = bytes(start + "~".repeat(24) + "||");
                 request[bytes(start).length + position] = (byte) value;
 
-                assertThat(RequestHead.parse(request, request.length) instanceof RequestHead.Whole)
+                assertThat(RequestHead.parse(request, request.length, NONE) instanceof RequestHead.Whole)
                         .as("byte %d at %d", value, position)
                         .isEqualTo(value >= ' ' && value <= '~');
             }
@@ -112,6 +119,45 @@ class RequestHeadTest {
     }
 
     @Test
+    void aRepeatedAuthorizationIsNotCopiedAgain() {
+        String request = "GET / HTTP/1.1|Host: a|Authorization: Bearer 0123456789|Accept: */*||";
+        RequestHead first = head(request, NONE);
+        KnownAuthorization known = new KnownAuthorization("Bearer 0123456789");
+
+        RequestHead second = head(request, known);
+
+        assertThat(second).isEqualTo(first);
+        assertThat(known.wasFoundIn(first)).isFalse();
+        assertThat(known.wasFoundIn(second)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 7, 8, 9, 16, 31})
+    void aKnownAuthorizationNeverChangesTheResult(int valueLength) {
+        KnownAuthorization known =
+                new KnownAuthorization("Bearer-abcdefghijklmnopqrstuvwxyz".substring(0, valueLength));
+        String line = "Authorization: " + known.value();
+
+        for (String headers : List.of("", "@|", "@|@|", "@x|", "@ |", "x@|", "@| folded|", "@|Authorization: b|")) {
+            byte[] request = bytes("GET / HTTP/1.1|Host: a|" + headers.replace("@", line) + "|");
+            assertSameResult(request, known);
+            for (int position = 0; position < request.length; position++) {
+                assertSameResult(Arrays.copyOf(request, position), known);
+                for (byte odd : bytes("| \0:A")) {
+                    byte[] changed = request.clone();
+                    changed[position] = odd;
+                    assertSameResult(changed, known);
+                }
+            }
+        }
+    }
+
+    private static void assertSameResult(byte[] request, KnownAuthorization known) {
+        assertThat(RequestHead.parse(request, request.length, known))
+                .isEqualTo(RequestHead.parse(request, request.length, NONE));
+    }
+
+    @Test
     void aLongHeadIsUnusual() {
         assertThat(parse("GET /" + "x".repeat(RequestHead.BYTES_MAX))).isEqualTo(RequestHead.NoHead.UNUSUAL);
     }
@@ -128,7 +174,7 @@ class RequestHeadTest {
             for (int i = random.nextInt(2); i >= 0; i--) {
                 bytes[random.nextInt(bytes(request).length)] = odd[random.nextInt(odd.length)];
             }
-            if (RequestHead.parse(bytes, bytes.length) instanceof RequestHead.Whole(RequestHead head)
+            if (RequestHead.parse(bytes, bytes.length, NONE) instanceof RequestHead.Whole(RequestHead head)
                     && head.isPlain()
                     && request.startsWith(head.method() + " ")) {
                 compare(head, bytes);

@@ -28,6 +28,7 @@ class ShortcutTest {
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final List<String> taken = new ArrayList<>();
+    private final List<String> tokens = new ArrayList<>();
     private Shortcut.Reply reply;
     private int requestsRead;
 
@@ -46,10 +47,11 @@ class ShortcutTest {
             @Override
             public void take(Channel from, RequestHead head, Shortcut.Reply outcome) {
                 taken.add(head.target());
+                tokens.add(head.authorization().orElse(""));
                 reply = outcome;
             }
         };
-        Shortcut.add(channel.pipeline().firstContext(), fastPath, () -> requestsRead++);
+        Shortcut.add(channel.pipeline().firstContext(), fastPath, new AuthorizationTable(), () -> requestsRead++);
     }
 
     @AfterEach
@@ -95,6 +97,20 @@ class ShortcutTest {
         assertThat(requestsRead).isOne();
         assertThat(text(channel::readOutbound)).isEqualTo("head body");
         assertThat(decoded()).isEmpty();
+    }
+
+    @Test
+    void eachRequestOfAConnectionHasItsOwnToken() {
+        String jwt = "Bearer ea." + "s".repeat(1_000);
+        String ofSameSlot = jwt.replace("ea.", "eb.");
+        List<String> sent = List.of(jwt, jwt, ofSameSlot, "", jwt, "Bearer static", jwt);
+        for (String token : sent) {
+            send(token.isEmpty() ? WANTED : WANTED.replace("Host", "Authorization: " + token + "\r\nHost"));
+            respond();
+        }
+
+        assertThat(tokens).isEqualTo(sent);
+        assertThat(tokens.get(1)).as("a repeated token is not copied").isSameAs(tokens.get(0));
     }
 
     @Test
