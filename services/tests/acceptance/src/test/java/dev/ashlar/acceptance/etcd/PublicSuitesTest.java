@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Assumptions;
@@ -77,15 +78,27 @@ class PublicSuitesTest {
     private static final KnownFailure TIME_LIMIT = new KnownFailure(
             "lease/TestLeasingSessionExpireCancel", "fail lease/TestLeasingSessionExpireCancel (60.", false);
 
+    /**
+     * These tests cut their own connections, and mean to ignore the reset. They expect "read: connection reset by peer", but
+     * their version of gRPC omits "read: ", so they also fail on etcd in some runs. Such a run proves nothing, and is repeated.
+     */
+    private static final List<String> MISS_RESETS = List.of(
+            "integration/TestRevisionMonotonicWithRestarts", "integration/TestRevisionMonotonicWithLeaderRestarts");
+
+    private static final String RESET = "error reading from server: connection reset by peer";
+    private static final int REPETITIONS_MAX = 10;
+
+    /** Waits for the end of the suites, and meanwhile does what the test is about. */
+    private interface Waiting {
+        void until(Process suites) throws InterruptedException;
+    }
+
     @Test
     void followerAnswersAsTheOriginal() throws IOException, InterruptedException {
         try (EtcdCluster etcd = start("etcd-suites")) {
-            ServerProcess leader = etcd.cluster().leaderOf("any");
-            Process suites = run(other(etcd, leader), "etcd-suites.log");
+            ServerProcess follower = other(etcd, etcd.cluster().leaderOf("any"));
 
-            suites.waitFor();
-
-            check(suites, "etcd-suites.log", List.of(ONE_MEMBER, TIME_LIMIT));
+            judge(follower, Process::waitFor, "etcd-suites.log", List.of(ONE_MEMBER, TIME_LIMIT));
         }
     }
 
@@ -93,16 +106,20 @@ class PublicSuitesTest {
     @Test
     void leaderMayChangeAtAnyTime() throws IOException, InterruptedException {
         try (EtcdCluster etcd = start("etcd-suites-moves")) {
-            Process suites = run(etcd.cluster().stores().getFirst(), "etcd-suites-moves.log");
-            int moves = 0;
+            Waiting moving = suites -> {
+                int moves = 0;
+                while (!suites.waitFor(MOVE_EVERY_S, TimeUnit.SECONDS)) {
+                    etcd.lead(other(etcd, etcd.cluster().leaderOf("any")));
+                    moves++;
+                }
+                assertThat(moves).as("changes of the leader").isPositive();
+            };
 
-            while (!suites.waitFor(MOVE_EVERY_S, TimeUnit.SECONDS)) {
-                etcd.lead(other(etcd, etcd.cluster().leaderOf("any")));
-                moves++;
-            }
-
-            check(suites, "etcd-suites-moves.log", List.of(ONE_MEMBER, TIME_LIMIT, ONE_LEADER));
-            assertThat(moves).isPositive();
+            judge(
+                    etcd.cluster().stores().getFirst(),
+                    moving,
+                    "etcd-suites-moves.log",
+                    List.of(ONE_MEMBER, TIME_LIMIT, ONE_LEADER));
         }
     }
 
@@ -119,8 +136,48 @@ class PublicSuitesTest {
         return stores.get((stores.indexOf(store) + 1) % stores.size());
     }
 
-    private static Process run(ServerProcess store, String output) throws IOException {
-        return startLimited(suites(store, SUITES, output));
+    private static void judge(ServerProcess store, Waiting waiting, String output, List<KnownFailure> known)
+            throws IOException, InterruptedException {
+        Process suites = startLimited(suites(store, SUITES, output));
+        waiting.until(suites);
+        List<String> lines = Files.readAllLines(Path.of("target", output));
+        List<String> repeated =
+                MISS_RESETS.stream().filter(test -> failedByReset(test, lines)).toList();
+        for (String test : repeated) {
+            passesWhenRepeated(test, store, waiting);
+        }
+        check(suites, lines, known, repeated);
+    }
+
+    /** Whether the test has failed, and each error in its output is a reset. */
+    private static boolean failedByReset(String test, List<String> lines) {
+        List<String> output = lines.stream()
+                .dropWhile(line -> !line.startsWith("fail " + test + " "))
+                .skip(1)
+                .takeWhile(line -> line.startsWith(" "))
+                .map(String::strip)
+                .toList();
+        List<Integer> errors = IntStream.range(0, output.size())
+                .filter(i -> output.get(i).startsWith("Error:"))
+                .boxed()
+                .toList();
+        return !errors.isEmpty()
+                && errors.stream()
+                        .allMatch(
+                                i -> i + 1 < output.size() && output.get(i + 1).endsWith(RESET));
+    }
+
+    private static void passesWhenRepeated(String test, ServerProcess store, Waiting waiting)
+            throws IOException, InterruptedException {
+        String output = "etcd-suites-repeated.log";
+        List<String> lines;
+        int repetitions = 0;
+        do {
+            waiting.until(startLimited(only(test, store, output)));
+            lines = Files.readAllLines(Path.of("target", output));
+            repetitions++;
+        } while (failedByReset(test, lines) && repetitions < REPETITIONS_MAX);
+        assertThat(lines).as("repetition %d", repetitions).anyMatch(line -> line.startsWith("pass " + test + " "));
     }
 
     /** Starts a process that is killed, with its descendants, after {@value #MINUTES_MAX} minutes. */
@@ -145,19 +202,25 @@ class PublicSuitesTest {
         return suites;
     }
 
-    /** Every suite must have ended, with no other failures than the known ones. */
-    private static void check(Process suites, String output, List<KnownFailure> known)
+    /** One test of the suite {@code original}. */
+    private static ProcessBuilder only(String test, ServerProcess store, String output) {
+        ProcessBuilder one = suites(store, "original", output);
+        one.environment().put("ONLY", "^" + test + "$");
+        return one;
+    }
+
+    /** Every suite must have ended, with no other failures than the known ones and those of tests that passed when repeated. */
+    private static void check(Process suites, List<String> lines, List<KnownFailure> known, List<String> repeated)
             throws IOException, InterruptedException {
-        List<String> lines = Files.readAllLines(Path.of("target", output));
         String notPassed =
                 lines.stream().filter(line -> !line.startsWith("pass ")).collect(Collectors.joining("\n"));
-        checkNoCaseIsMissing(lines, notPassed);
+        checkNoCaseIsMissing(lines, notPassed, repeated);
         List<String> failed =
                 lines.stream().filter(line -> line.startsWith("fail ")).toList();
         List<KnownFailure> seen = known.stream()
                 .filter(each -> failed.stream().anyMatch(each::isIn))
                 .toList();
-        if (seen.isEmpty() || seen.size() < failed.size()) {
+        if (failed.isEmpty() || seen.size() + repeated.size() < failed.size()) {
             assertThat(suites.exitValue()).as(notPassed).isZero();
             return;
         }
@@ -174,13 +237,16 @@ class PublicSuitesTest {
     }
 
     /** The suites skip a case when the server does not know its call, and still succeed. */
-    private static void checkNoCaseIsMissing(List<String> lines, String notPassed) {
+    private static void checkNoCaseIsMissing(List<String> lines, String notPassed, List<String> repeated) {
         List<Cases> counted = new ArrayList<>();
         int from = 0;
         for (int to = 0; to < lines.size(); to++) {
             if (lines.get(to).matches("\\d+ passed, \\d+ failed, \\d+ skipped")) {
                 List<String> suite = lines.subList(from, to);
-                counted.add(new Cases(count(suite, "pass "), count(suite, "skip ")));
+                long passedLater = repeated.stream()
+                        .mapToLong(test -> count(suite, "fail " + test + " "))
+                        .sum();
+                counted.add(new Cases(count(suite, "pass ") + passedLater, count(suite, "skip ")));
                 from = to;
             }
         }
@@ -200,9 +266,8 @@ class PublicSuitesTest {
     private static void passesOnOneStore(KnownFailure failure) throws IOException, InterruptedException {
         String output = "etcd-suites-one.log";
         try (EtcdCluster etcd = EtcdCluster.start("etcd-suites-one", 1).finalized()) {
-            ProcessBuilder one = suites(etcd.cluster().stores().getFirst(), "original", output);
-            one.environment().put("ONLY", "^" + failure.test() + "$");
-            startLimited(one).waitFor();
+            startLimited(only(failure.test(), etcd.cluster().stores().getFirst(), output))
+                    .waitFor();
             assertThat(Files.readString(Path.of("target", output))).containsPattern("\\n[1-9]\\d* passed, 0 failed");
         }
     }
