@@ -13,6 +13,7 @@
   <properties>
     <!-- A JVM runs without Bouncy Castle: Netty would load its whole provider during the first TLS connection. -->
     <bouncycastle.scope>provided</bouncycastle.scope>
+    <store.forks>1</store.forks>
   </properties>
 
   <dependencies>
@@ -148,6 +149,13 @@
             </goals>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <forkCount>${store.forks}</forkCount>
+        </configuration>
       </plugin>
     </plugins>
   </build>
