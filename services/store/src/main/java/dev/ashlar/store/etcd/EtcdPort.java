@@ -155,9 +155,9 @@ public class EtcdPort {
         }
     }
 
-    /** Sends the clients to other stores. */
-    public void drain() {
-        server.ifPresent(EtcdServer::drain);
+    /** Sends the clients to other stores, and calls {@code arrived} for each request that is still served. */
+    public void drain(Runnable arrived) {
+        server.ifPresent(open -> open.drain(arrived));
     }
 
     /** Closes the port. */

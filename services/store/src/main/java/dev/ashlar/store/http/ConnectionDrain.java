@@ -44,8 +44,13 @@ public class ConnectionDrain {
         if (!draining) {
             return false;
         }
-        lastRequestNanos = System.nanoTime();
+        arrived();
         return true;
+    }
+
+    /** Records the arrival of a request, on either port, while the store is draining. */
+    public void arrived() {
+        lastRequestNanos = System.nanoTime();
     }
 
     public void begin() {

@@ -197,7 +197,7 @@ public class StoreNode {
         draining = true;
         LOG.info("stopping: moving leaderships away");
         connectionDrain.begin();
-        etcd.drain();
+        etcd.drain(connectionDrain::arrived);
         drain.run(config.drainTimeoutMs());
         connectionDrain.await(CONNECTION_DRAIN_MS);
         etcd.close();

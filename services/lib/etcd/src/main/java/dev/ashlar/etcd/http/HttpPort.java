@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.http;
 
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,15 +13,12 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
-import io.netty.handler.ssl.SslProvider;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.net.JdkSSLEngineOptions;
-import io.vertx.core.net.SSLEngineOptions;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
-import io.vertx.core.spi.tls.DefaultSslContextFactory;
-import io.vertx.core.spi.tls.SslContextFactory;
 
 import dev.ashlar.common.memory.Budget;
 
@@ -32,11 +30,16 @@ public final class HttpPort {
     /** Name of Vert.x's handler. */
     private static final String DECODER = "httpDecoder";
 
+    private static final String GRPC = "application/grpc";
+    private static final String STOPPING = "This store is stopping. Nothing was changed. Try another store.\n";
+
     private final HttpServerOptions options;
     private final Consumer<Exchange> handler;
     private final Budget budget;
     private final Set<Http2Connection> connections = new HashSet<>();
-    private boolean isDraining;
+    private Runnable arrived = () -> {};
+    /** Volatile, since Vert.x uses the TLS options of one event loop for all loops that share the port. */
+    private volatile boolean isDraining;
 
     public HttpPort(HttpServerOptions options, Budget budget, Consumer<Exchange> handler) {
         this.budget = budget;
@@ -44,7 +47,7 @@ public final class HttpPort {
                 .setHttp2ClearTextEnabled(false)
                 .setHandle100ContinueAutomatically(true)
                 .setUseAlpn(false)
-                .setSslEngineOptions(new BothProtocols(options.getSslEngineOptions()));
+                .setSslEngineOptions(new BothProtocols(options.getSslEngineOptions(), () -> isDraining));
         this.handler = handler;
     }
 
@@ -55,13 +58,33 @@ public final class HttpPort {
                     ConnectionBase base = (ConnectionBase) connection;
                     base.channel().pipeline().addBefore(DECODER, null, new Preface(base));
                 })
-                .requestHandler(request -> handler.accept(new Http1Exchange(request, budget.anonymous())))
+                .requestHandler(this::serveHttp1)
                 .listen()
                 .mapEmpty();
     }
 
-    /** Sends the clients of HTTP/2 elsewhere: their connections end with their last response. The others end with the port. */
-    public void drain() {
+    private void serveHttp1(HttpServerRequest request) {
+        Exchange exchange = new Http1Exchange(request, budget.anonymous());
+        if (isDraining) {
+            request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+            // A gRPC client that also offered HTTP/1.1 was given that protocol. It reads 503 as UNAVAILABLE.
+            if (exchange.header("content-type").startsWith(GRPC)) {
+                exchange.answer(503, "text/plain", STOPPING.getBytes(StandardCharsets.UTF_8));
+                return;
+            }
+            arrived.run();
+        }
+        handler.accept(exchange);
+    }
+
+    /**
+     * Sends the clients elsewhere. Connections of HTTP/2 take no more requests, and end with their last response.
+     * Requests of HTTP/1.1 other than gRPC are served until the port closes, with {@code Connection: close}.
+     *
+     * @param arrived called for each request that is still served
+     */
+    public void drain(Runnable arrived) {
+        this.arrived = arrived;
         isDraining = true;
         List.copyOf(connections).forEach(Http2Connection::drain);
     }
@@ -108,34 +131,6 @@ public final class HttpPort {
             if (isDraining) {
                 connection.drain();
             }
-        }
-    }
-
-    /** TLS that offers HTTP/2 by ALPN, as gRPC demands, although Vert.x is told not to use it. */
-    private static final class BothProtocols extends JdkSSLEngineOptions {
-        /** @param given null without TLS */
-        BothProtocols(SSLEngineOptions given) {
-            setUseWorkerThread(given != null && given.getUseWorkerThread());
-        }
-
-        @Override
-        public JdkSSLEngineOptions copy() {
-            return this;
-        }
-
-        @Override
-        public SslContextFactory sslContextFactory() {
-            return new DefaultSslContextFactory(SslProvider.JDK, false) {
-                @Override
-                public SslContextFactory useAlpn(boolean ignored) {
-                    return super.useAlpn(true);
-                }
-
-                @Override
-                public SslContextFactory applicationProtocols(List<String> ignored) {
-                    return super.applicationProtocols(List.of("h2", "http/1.1"));
-                }
-            };
         }
     }
 }

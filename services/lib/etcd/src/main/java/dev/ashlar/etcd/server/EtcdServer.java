@@ -92,9 +92,14 @@ public final class EtcdServer {
         }
     }
 
-    /** Sends the clients to other stores: watches end, and connections end with their last answer. */
-    public void drain() {
-        loops.forEach(Loop::drain);
+    /**
+     * Sends the clients to other stores, as {@link HttpPort#drain} describes, and ends the open watches. A watch that
+     * begins later over HTTP/1.1 ends with the port.
+     *
+     * @param arrived called on an event loop for each request that is still served
+     */
+    public void drain(Runnable arrived) {
+        loops.forEach(loop -> loop.drain(arrived));
     }
 
     /** Closes the port and what is left of the connections. */
@@ -183,9 +188,9 @@ public final class EtcdServer {
             return services.computeIfAbsent(backend, first -> new Service(vertx, backend));
         }
 
-        void drain() {
+        void drain(Runnable arrived) {
             context.runOnContext(now -> {
-                port.drain();
+                port.drain(arrived);
                 services.values().forEach(Service::endStreams);
             });
         }
