@@ -56,6 +56,7 @@ class ChangeLogTest {
     private static final String LOST = "ashlar_audit_lines_lost_total";
     private static final String TERM = "ashlar_shard_term{shard=\"0\"}";
     private static final String NDJSON = "application/x-ndjson";
+    private static final String STOPPED = "\"message\":\"stopped\"";
     private static final long UNKNOWN = -1;
 
     @TempDir
@@ -69,6 +70,11 @@ class ChangeLogTest {
     private record Change(String keyspace, String op, String key, long revision, String token) {
         Change withUnknownOutcome() {
             return new Change(keyspace, op, key, UNKNOWN, token);
+        }
+
+        /** Names the sequence of its revision. The keyspace default has one for each API. */
+        String sequence() {
+            return keyspace.equals("default") ? token : keyspace;
         }
     }
 
@@ -223,7 +229,13 @@ class ChangeLogTest {
         });
         Map<Boolean, List<Change>> byOutcome =
                 loggedChanges().stream().collect(Collectors.partitioningBy(line -> line.revision() == UNKNOWN));
-        assertThat(byOutcome.get(false)).doesNotHaveDuplicates().allMatch(Set.copyOf(events)::contains, "is an event");
+        Map<String, Long> ends =
+                events.stream().collect(Collectors.toMap(Change::sequence, Change::revision, Math::max));
+        assertThat(byOutcome.get(false))
+                .doesNotHaveDuplicates()
+                // Nobody waits for the write of a client that has left, so it can be applied after the watch has ended.
+                .filteredOn(line -> !line.key().contains("/left-") || line.revision() <= ends.get(line.sequence()))
+                .allMatch(Set.copyOf(events)::contains, "is an event");
         assertThat(byOutcome.get(true))
                 .as("writes that the frozen leader left unconfirmed")
                 .isNotEmpty();
@@ -366,7 +378,8 @@ class ChangeLogTest {
         try (Stream<String> stream =
                 new Http(EtcdCluster.url(store), tokens.get(keyspace)).postLines("/v3/watch", watch)) {
             Iterator<JsonNode> responses = stream.map(Http::parse).iterator();
-            while (events.isEmpty() || !events.getLast().key().equals("watched/bob/end")) {
+            // A response can have further events behind that write.
+            while (events.stream().noneMatch(event -> event.key().equals("watched/bob/end"))) {
                 for (JsonNode event : responses.next().at("/result/events")) {
                     String key = new String(
                             Base64.getDecoder().decode(event.at("/kv/key").asText()), UTF_8);
@@ -444,6 +457,8 @@ class ChangeLogTest {
             cluster.awaitReady(store);
         }
 
+        assertThat(log.join().lines().filter(line -> !line.contains("audit=")))
+                .anyMatch(line -> line.contains(STOPPED));
         List<Map<String, String>> lines = log.join()
                 .lines()
                 .filter(line -> line.contains("audit="))
@@ -469,10 +484,11 @@ class ChangeLogTest {
         byte[] buffer = new byte[4_096];
         try (InputStream in = new FileInputStream(pipe.toFile())) {
             for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
-                String text = new String(buffer, 0, length, UTF_8);
-                log.append(text);
+                // The message may have begun in the previous read.
+                int from = log.length() - STOPPED.length();
+                log.append(new String(buffer, 0, length, UTF_8));
                 readBytes.addAndGet(length);
-                if (text.contains("\"message\":\"stopped\"")) {
+                if (log.indexOf(STOPPED, from) >= 0) {
                     isSlow.set(false);
                 }
                 if (isSlow.get()) {
