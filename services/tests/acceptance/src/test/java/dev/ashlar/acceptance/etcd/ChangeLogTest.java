@@ -211,7 +211,9 @@ class ChangeLogTest {
 
             writeDuringFaults(cluster.stores().get(1), cluster.stores().get(2));
 
-            new KeyspaceHttp(first, "", tokens.get("alice")).send("PUT", "/v1/kv/watched/alice/end", VALUE);
+            KeyspaceHttp alice = new KeyspaceHttp(first, "", tokens.get("alice"));
+            cluster.await("the last write", () -> alice.send("PUT", "/v1/kv/watched/alice/end", VALUE)
+                    .startsWith("20"));
             events.addAll(watched.join());
         }
         // The keyspace default has other revisions on etcd's port than in the HTTP API.
@@ -231,10 +233,14 @@ class ChangeLogTest {
                 loggedChanges().stream().collect(Collectors.partitioningBy(line -> line.revision() == UNKNOWN));
         Map<String, Long> ends =
                 events.stream().collect(Collectors.toMap(Change::sequence, Change::revision, Math::max));
+        Set<String> watchedKeys = events.stream().map(Change::key).collect(Collectors.toSet());
+        // Two writes can be applied after the watch has ended: that of a client that has left, and a repeated last one.
+        Predicate<Change> isLate = line -> line.revision() > ends.get(line.sequence())
+                && (line.key().endsWith("/end")
+                        || (line.key().contains("/left-") && !watchedKeys.contains(line.key())));
         assertThat(byOutcome.get(false))
                 .doesNotHaveDuplicates()
-                // Nobody waits for the write of a client that has left, so it can be applied after the watch has ended.
-                .filteredOn(line -> !line.key().contains("/left-") || line.revision() <= ends.get(line.sequence()))
+                .filteredOn(isLate.negate())
                 .allMatch(Set.copyOf(events)::contains, "is an event");
         assertThat(byOutcome.get(true))
                 .as("writes that the frozen leader left unconfirmed")
