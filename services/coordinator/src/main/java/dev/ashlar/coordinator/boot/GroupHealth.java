@@ -18,7 +18,11 @@ import dev.ashlar.raft.Member;
  */
 public record GroupHealth(Map<String, VoterHealth> unhealthy, Map<String, List<String>> alarms) {
     public static GroupHealth of(CoordinatorNode node, ClusterGroup group) {
-        GroupStatus status = group.status();
+        return of(node, group, group.status());
+    }
+
+    /** The health of the voters of this status, which may have changed since the caller read it. */
+    static GroupHealth of(CoordinatorNode node, ClusterGroup group, GroupStatus status) {
         Map<String, VoterHealth> unhealthy = new TreeMap<>();
         Map<String, List<String>> alarms = new TreeMap<>();
         for (Member voter : status.voters()) {

@@ -71,6 +71,10 @@ public class StopQuestions {
     private CoordinatorsSeen seen(CoordinatorNode.Running running, List<Answer> asked) {
         GroupStatus status = running.group().status();
         List<String> members = status.voters().stream().map(StopQuestions::name).toList();
+        List<String> joining = status.learners().stream()
+                .map(StopQuestions::name)
+                .filter(learner -> !members.contains(learner))
+                .toList();
         Set<String> answered = asked.stream()
                 .flatMap(answer -> answer.status().stream())
                 .map(BootstrapStatus::name)
@@ -81,8 +85,9 @@ public class StopQuestions {
         return new CoordinatorsSeen(
                 node.name(),
                 members,
+                joining,
                 silent,
-                GroupHealth.of(node, running.group()).unhealthy());
+                GroupHealth.of(node, running.group(), status).unhealthy());
     }
 
     private static String name(Member member) {

@@ -11,13 +11,19 @@ import dev.ashlar.coordinator.membership.VoterHealth;
  *
  * @param leader the member that sees this
  * @param members voters of the group
+ * @param joining learners that will be additional voters
  * @param silent members that have not answered for a while
  * @param unhealthy the members that are no healthy voters
  */
 public record CoordinatorsSeen(
-        String leader, List<String> members, List<String> silent, Map<String, VoterHealth> unhealthy) {
+        String leader,
+        List<String> members,
+        List<String> joining,
+        List<String> silent,
+        Map<String, VoterHealth> unhealthy) {
     public CoordinatorsSeen {
         members = List.copyOf(members);
+        joining = List.copyOf(joining);
         silent = List.copyOf(silent);
         unhealthy = Map.copyOf(unhealthy);
     }

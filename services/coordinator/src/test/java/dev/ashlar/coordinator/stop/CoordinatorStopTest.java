@@ -14,7 +14,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class CoordinatorStopTest {
     private static final List<String> THREE = List.of("coordinator-0", "coordinator-1", "coordinator-2");
-    private static final CoordinatorsSeen SOUND = new CoordinatorsSeen("coordinator-0", THREE, List.of(), Map.of());
+    private static final CoordinatorsSeen SOUND =
+            new CoordinatorsSeen("coordinator-0", THREE, List.of(), List.of(), Map.of());
 
     private static final long LED_MS = 60_000;
 
@@ -23,20 +24,30 @@ class CoordinatorStopTest {
     @Test
     void coordinatorStopsWhenOthersAreAMajority() {
         assertThat(ask(SOUND, "coordinator-0")).isEmpty();
-        CoordinatorsSeen silent = new CoordinatorsSeen("coordinator-0", THREE, List.of("coordinator-1"), Map.of());
+        CoordinatorsSeen silent =
+                new CoordinatorsSeen("coordinator-0", THREE, List.of(), List.of("coordinator-1"), Map.of());
         assertThat(ask(silent, "coordinator-0")).containsExactly("coordinator-1 does not respond");
         assertThat(ask(silent, "coordinator-1")).isEmpty();
         CoordinatorsSeen behind = new CoordinatorsSeen(
-                "coordinator-0", THREE, List.of(), Map.of("coordinator-2", VoterHealth.HEALTHY.withLag(5_001)));
+                "coordinator-0",
+                THREE,
+                List.of(),
+                List.of(),
+                Map.of("coordinator-2", VoterHealth.HEALTHY.withLag(5_001)));
         assertThat(ask(behind, "coordinator-1")).containsExactly("coordinator-2 is 5001 entries behind");
     }
 
     @Test
     void aSickDiskHoldsTheStopOfTheOthersUnlessAllAreSick() {
         VoterHealth slow = VoterHealth.HEALTHY.withAlarms(List.of(Alarms.DISK_SLOW), 0);
-        CoordinatorsSeen one = new CoordinatorsSeen("coordinator-0", THREE, List.of(), Map.of("coordinator-1", slow));
+        CoordinatorsSeen one =
+                new CoordinatorsSeen("coordinator-0", THREE, List.of(), List.of(), Map.of("coordinator-1", slow));
         CoordinatorsSeen all = new CoordinatorsSeen(
-                "coordinator-0", THREE, List.of(), THREE.stream().collect(Collectors.toMap(name -> name, _ -> slow)));
+                "coordinator-0",
+                THREE,
+                List.of(),
+                List.of(),
+                THREE.stream().collect(Collectors.toMap(name -> name, _ -> slow)));
 
         assertThat(keepAsking(one, "coordinator-2")).containsExactly("coordinator-1 has a slow disk");
         assertThat(keepAsking(one, "coordinator-1")).isEmpty();
@@ -69,9 +80,33 @@ class CoordinatorStopTest {
 
     @Test
     void groupOfOneOrTwoStopsAtOnce() {
-        CoordinatorsSeen two =
-                new CoordinatorsSeen("coordinator-0", THREE.subList(0, 2), List.of("coordinator-1"), Map.of());
+        CoordinatorsSeen two = new CoordinatorsSeen(
+                "coordinator-0", THREE.subList(0, 2), List.of(), List.of("coordinator-1"), Map.of());
         assertThat(ask(two, "coordinator-0")).isEmpty();
+    }
+
+    /** The replacement of a disk removes the lost voter before it promotes the new one. */
+    @Test
+    void twoVotersWaitForAThirdThatIsJoining() {
+        CoordinatorsSeen replacing = new CoordinatorsSeen(
+                "coordinator-0", THREE.subList(0, 2), List.of("coordinator-2"), List.of(), Map.of());
+
+        for (String voter : replacing.members()) {
+            assertThat(keepAsking(replacing, voter)).containsExactly("coordinator-2 is still joining");
+            assertThat(ask(replacing, voter)).as("the gate").containsExactly("coordinator-2 is still joining");
+        }
+        assertThat(stops.coordinatorStop(replacing, LED_MS, true, "coordinator-1", true, NOW)
+                        .reasons())
+                .as("without stores")
+                .isEmpty();
+    }
+
+    @Test
+    void singleVoterDoesNotWaitForASecond() {
+        CoordinatorsSeen growing = new CoordinatorsSeen(
+                "coordinator-0", THREE.subList(0, 1), List.of("coordinator-1"), List.of(), Map.of());
+
+        assertThat(keepAsking(growing, "coordinator-0")).isEmpty();
     }
 
     @Test
@@ -85,7 +120,8 @@ class CoordinatorStopTest {
 
     @Test
     void gateKeepsTheMajorityWithoutStoresToo() {
-        CoordinatorsSeen silent = new CoordinatorsSeen("coordinator-0", THREE, List.of("coordinator-1"), Map.of());
+        CoordinatorsSeen silent =
+                new CoordinatorsSeen("coordinator-0", THREE, List.of(), List.of("coordinator-1"), Map.of());
 
         assertThat(stops.coordinatorStop(silent, LED_MS, true, "coordinator-2", false, NOW)
                         .reasons())
