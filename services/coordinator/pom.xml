@@ -64,6 +64,10 @@
       <artifactId>quarkus-logging-json</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.cronutils</groupId>
+      <artifactId>cron-utils</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.ashlar</groupId>
       <artifactId>ashlar-server</artifactId>
       <version>${project.version}</version>

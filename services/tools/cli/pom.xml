@@ -91,6 +91,11 @@
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
     </dependency>
+    <!-- Only the parser of PEM keys. It is not installed as a security provider. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
     <!-- HTTP/2 for etcd's gRPC API: see dev.ashlar.cli.migrate. -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
