@@ -17,8 +17,7 @@ import io.vertx.core.net.NetServerOptions;
  * @param accepts whether a dialling process may come in with its proof, which is empty when it has shown none. On the event
  *     loop
  * @param sender the name and the advertised address that this process states when it dials
- * @param admitsSender whether a dialling process may come in with that statement, which is empty from releases before
- *     0.6.0. On the event loop
+ * @param admitsSender whether a dialling process may come in with that statement. On the event loop
  */
 public record PeerSecurity(
         UnaryOperator<NetClientOptions> client,

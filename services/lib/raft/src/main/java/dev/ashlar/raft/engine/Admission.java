@@ -28,7 +28,7 @@ enum Admission {
     APPEND_REFUSAL(Terms.SAME_OR_NEWER, Terms.NONE, Terms.NONE, Terms.NONE),
 
     SNAPSHOT_OF_LEADER(Terms.OTHER, Terms.ANY, Terms.ANY, Terms.ANY),
-    /** A former leader of 0.4.0 still sends a requested chunk. MicroRaft would acknowledge it to the present leader. */
+    /** Only a leader sends chunks. MicroRaft would acknowledge the chunk of a former leader to the present one. */
     SNAPSHOT_OF_FOLLOWER(Terms.NONE, Terms.NONE, Terms.NONE, Terms.NONE),
     /** MicroRaft would send the requested chunk in any role. */
     SNAPSHOT_RESPONSE(Terms.SAME, Terms.NONE, Terms.NONE, Terms.NONE),
@@ -103,8 +103,8 @@ enum Admission {
     }
 
     /**
-     * Whether a message may echo this time, 0 for none. A time in the future is from another machine's clock, which
-     * followers of 0.4.0 may echo, and must not reach the {@link Lease} (S2).
+     * Whether a message may echo this time, 0 for none. A time in the future is from another machine's clock, and
+     * must not reach the {@link Lease} (S2).
      */
     boolean admitsEcho(long echoNanos, long nowNanos) {
         boolean supportsLease = this == APPEND_SUCCESS || this == APPEND_REFUSAL || this == RENEWAL_RESPONSE;

@@ -17,7 +17,7 @@ import dev.ashlar.raft.wire.Entry;
  *   <li>The first probe that finds room in the backlog gets the entries back, with the sequence number of their request.
  * </ol>
  *
- * <p>To the leader this looks like a slow disk, so leaders of older versions need not know of it. Engine thread only.
+ * <p>To the leader this looks like a slow disk. Engine thread only.
  */
 final class Backpressure {
     /** Limit for the waiting entries of all groups, in equal shares. The leader must send a larger request once more. */

@@ -95,7 +95,7 @@ final class FollowerReads {
     private void ask() {
         RaftState raft = group.node().state();
         RaftEndpoint leader = raft.leader();
-        if (raft.role() != RaftRole.FOLLOWER || leader == null || !port.knowsReadIndex(leader)) {
+        if (raft.role() != RaftRole.FOLLOWER || leader == null || !port.isReachable(leader)) {
             failAll();
             return;
         }

@@ -8,8 +8,7 @@ import io.microraft.model.message.RaftMessage;
  * Keep-alive response of a follower whose disk is slow.
  *
  * <p>The response that confirms entries waits for the disk. Without a keep-alive, a leader would take two slow disks
- * for two dead voters and step down. The keep-alive confirms no entry and does not ask for further ones. Leaders of
- * older versions understand it as well.
+ * for two dead voters and step down. The keep-alive confirms no entry and does not ask for further ones.
  */
 final class KeepAlive {
     private KeepAlive() {}

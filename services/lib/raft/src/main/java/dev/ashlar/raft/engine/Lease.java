@@ -53,8 +53,7 @@ final class Lease {
 
     /** For how long a promise supports the lease. A longer one than the leader's own would make {@link #ageMs} wrong. */
     private long supportNanos(long promiseNanos) {
-        long stated = promiseNanos == 0 ? VotePromise.DEFAULT_NANOS : promiseNanos;
-        long promised = Math.min(stated, own.nanos());
+        long promised = Math.min(promiseNanos, own.nanos());
         return (own.shortLease() ? VotePromise.shortNanos(promised) : promised) / 10 * 8;
     }
 

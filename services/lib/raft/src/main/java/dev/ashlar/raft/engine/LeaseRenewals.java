@@ -30,7 +30,7 @@ final class LeaseRenewals {
         }
         nextNanos = engine.now() + VotePromise.shortNanos(promise.nanos()) / 5;
         for (RaftEndpoint voter : group.node().state().remoteVotingMembers()) {
-            if (port.knowsLeaseRenewal(voter)) {
+            if (port.isReachable(voter)) {
                 port.send(voter, message(false));
             }
         }

@@ -19,7 +19,7 @@ import dev.ashlar.raft.wire.Entry;
  * <ol>
  *   <li>A follower whose log ends before the previous entry of a request sends an additional rejection first, for the
  *       request that would leave a gap of one entry: {@link #hint}. That rejection is correct as well and needs no new
- *       format. A leader of an older version ignores it and uses the rejection that follows.
+ *       format.
  *   <li>A leader that receives a rejection below its next index continues from there at once: {@link #applyRefusal}.
  *       MicroRaft takes one more step back, to the follower's end.
  *   <li>If the follower has nothing and the log is long, the leader truncates the log, so that MicroRaft offers a

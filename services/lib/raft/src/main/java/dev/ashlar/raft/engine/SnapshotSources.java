@@ -12,7 +12,7 @@ import dev.ashlar.raft.wire.Endpoint;
 
 /**
  * Chooses the node from which a replica fetches a snapshot: the leader, or another voter after the leader has sent
- * damaged files, or outdated ones repeatedly. A leader of release 0.3.0 does not verify its files, and would send them
+ * damaged files, or outdated ones repeatedly. A leader that does not detect the damage would send the same files
  * again. A leader whose apply thread hangs never reaches the snapshot that it offers. Engine thread only.
  */
 final class SnapshotSources {

@@ -17,15 +17,14 @@ import dev.ashlar.raft.transport.PeerPromise;
  * the handshake, and a leader's {@link Lease} relies on it (S2).
  *
  * <p>A promise outlives its process, and the next process may have a shorter election timeout. So the data directory
- * records a promise before it is made. No file stands for the default, which covers all that a leader assumes of
- * release 0.3.0.
+ * records a promise before it is made. No file stands for the default.
  *
  * @param nanos the promise of this process: its election timeout, or less if that could not be recorded
  * @param inheritedNanos the longest promise of an earlier process that may still be running at the start
  * @param shortLease whether the leaders of this process rely only on the {@linkplain #shortNanos short promise}
  */
 record VotePromise(Path file, long nanos, long inheritedNanos, boolean shortLease) {
-    /** The default election timeout of the releases that state no promise. */
+    /** The default election timeout. A data directory without the file has made no longer promise. */
     static final long DEFAULT_NANOS = 1_500_000_000L;
 
     private static final Logger LOG = LoggerFactory.getLogger(VotePromise.class);

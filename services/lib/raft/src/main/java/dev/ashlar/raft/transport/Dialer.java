@@ -20,7 +20,7 @@ final class Dialer {
     private final NetClient client;
 
     /** A connection that the peer has accepted. The caller must set its handlers. */
-    record Accepted(NetSocket socket, long incarnation, int minorVersion) {}
+    record Accepted(NetSocket socket, long incarnation) {}
 
     Dialer(Local local) {
         this.local = local;
@@ -88,7 +88,7 @@ final class Dialer {
                     Handshake.Answer answer = Handshake.decodeAnswer(message.get());
                     check(answer, nodeId, reader);
                     local.vertx().cancelTimer(timer);
-                    promise.tryComplete(new Accepted(socket, answer.incarnation(), Handshake.minorOf(message.get())));
+                    promise.tryComplete(new Accepted(socket, answer.incarnation()));
                 }
             } catch (IOException | HandshakeReader.ForeignException e) {
                 promise.tryFail(

@@ -13,18 +13,13 @@ final class Handshake {
     static final byte[] MAGIC = "ASHLPEER".getBytes(StandardCharsets.US_ASCII);
     /** Major protocol version. A peer with another one is refused. */
     static final int MAJOR = 1;
-    /**
-     * Minor protocol version. Peers with different ones are compatible: the newer version only adds or omits what the
-     * other does not need.
-     */
+    /** Minor protocol version. A newer one may append fields, and sends new messages only to peers that know them. */
     static final int MINOR = 4;
-    /** First minor version whose snapshot requests may list the files that the receiver already has. */
-    static final int MINOR_WITH_HELD_FILES = 1;
-    /** First minor version that answers a follower's question for the read index. */
-    static final int MINOR_WITH_READ_INDEX = 2;
-
-    /** First minor version that responds to a lease renewal. */
-    static final int MINOR_WITH_LEASE_RENEWAL = 4;
+    /** Oldest minor version of a peer: that of the last release. */
+    static final int MINOR_MIN = 4;
+    /** Reason for the refusal of an old peer. Both sides log it, so it fits {@link TransportLimits#REASON_CHARS_MAX}. */
+    static final String TOO_OLD = "a process older than 0.7.0 cannot run beside this release. Stop all stores and"
+            + " coordinators, then start them all with the new release (see Upgrade in the manual)";
 
     static final int PREFIX_BYTES = 14;
 
@@ -52,9 +47,8 @@ final class Handshake {
      * First message, from the dialling process.
      *
      * @param toNodeId the intended peer, since its address may have been reused by another process
-     * @param proof see {@link dev.ashlar.raft.PeerSecurity}. Older versions neither write nor read it
-     * @param promise minor versions below 3 neither write nor read it
-     * @param sender see {@link dev.ashlar.raft.PeerSecurity}. Releases before 0.6.0 neither write nor read it
+     * @param proof see {@link dev.ashlar.raft.PeerSecurity}
+     * @param sender see {@link dev.ashlar.raft.PeerSecurity}
      */
     record Hello(
             Purpose purpose,
@@ -103,17 +97,17 @@ final class Handshake {
         try {
             Purpose purpose = Purpose.of(body.get());
             long incarnation = body.getLong();
-            return new Hello(
-                    purpose,
-                    getText(body),
-                    getText(body),
-                    incarnation,
-                    getText(body),
-                    body.hasRemaining() ? getText(body) : "",
-                    body.hasRemaining()
-                            ? new PeerPromise(body.getLong(), body.hasRemaining() && body.get() == 1)
-                            : PeerPromise.NONE,
-                    body.hasRemaining() ? getText(body, body.getShort() & 0xffff) : "");
+            String clusterId = getText(body);
+            String fromNodeId = getText(body);
+            String toNodeId = getText(body);
+            String proof = getText(body);
+            PeerPromise promise = new PeerPromise(body.getLong(), body.get() == 1);
+            if (!body.hasRemaining()) {
+                // The sender was appended without a new minor version.
+                throw new ProtocolException(TOO_OLD);
+            }
+            String sender = getText(body, body.getShort() & 0xffff);
+            return new Hello(purpose, clusterId, fromNodeId, incarnation, toNodeId, proof, promise, sender);
         } catch (java.nio.BufferUnderflowException e) {
             throw new ProtocolException("handshake is too short");
         }
@@ -128,11 +122,6 @@ final class Handshake {
         } catch (java.nio.BufferUnderflowException e) {
             throw new ProtocolException("handshake is too short");
         }
-    }
-
-    /** The minor version in a complete message. */
-    static int minorOf(byte[] message) {
-        return ByteBuffer.wrap(message).getShort(MAGIC.length + 2) & 0xffff;
     }
 
     /** Shortens a reason to the allowed length, and replaces characters that are not printable ASCII. */

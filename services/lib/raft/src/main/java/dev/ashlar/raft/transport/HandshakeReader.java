@@ -36,6 +36,9 @@ final class HandshakeReader {
         if (major != Handshake.MAJOR) {
             throw new ProtocolException("protocol version " + major + ", this process speaks " + Handshake.MAJOR);
         }
+        if ((prefix.getShort(10) & 0xffff) < Handshake.MINOR_MIN) {
+            throw new ProtocolException(Handshake.TOO_OLD);
+        }
         int body = prefix.getShort(12) & 0xffff;
         if (body > TransportLimits.HANDSHAKE_BODY_BYTES_MAX) {
             throw new ProtocolException("handshake of " + body + " bytes");

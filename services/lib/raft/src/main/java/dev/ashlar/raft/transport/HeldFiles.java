@@ -17,8 +17,8 @@ record HeldFiles(long origin, Set<String> names) {
     private static final int NAMES_BYTES_MAX = TransportLimits.CHUNK_BYTES_MAX - Long.BYTES;
 
     /**
-     * Appends the records with these files to a request. Always at least one record, which also requests a response in
-     * the newer format.
+     * Appends the records with these files to a request. Always at least one record, which also requests a response with
+     * the origin.
      */
     void appendTo(Buffer request) {
         StringBuilder text = new StringBuilder();

@@ -29,7 +29,7 @@ import dev.ashlar.common.Limits;
  * </ol>
  *
  * <p>Frames behind a failed connection are dropped rather than sent late, because Raft has repeated them by then. Event
- * loop only, except for {@link #isUp}, {@link #minorVersion} and {@link #stats}.
+ * loop only, except for {@link #isUp} and {@link #stats}.
  */
 final class OutboundPeer {
     private static final Logger LOG = LoggerFactory.getLogger(OutboundPeer.class);
@@ -52,7 +52,6 @@ final class OutboundPeer {
     private volatile State state = State.IDLE;
     private boolean wanted;
     private volatile String lastError = "";
-    private volatile int minorVersion;
 
     private Dialer dialer;
     private NetSocket socket;
@@ -134,7 +133,6 @@ final class OutboundPeer {
         NetSocket opened = accepted.socket();
         socket = opened;
         incarnation = accepted.incarnation();
-        minorVersion = accepted.minorVersion();
         silentNanos = 0;
         idleNanos = 0;
         FrameReader answers = new FrameReader(new Pongs());
@@ -245,11 +243,6 @@ final class OutboundPeer {
     InetSocketAddress address() {
         SocketAddress remote = socket.remoteAddress();
         return new InetSocketAddress(InetAddress.ofLiteral(remote.hostAddress()), remote.port());
-    }
-
-    /** Minor protocol version of the process to which the newest connection was opened. */
-    int minorVersion() {
-        return minorVersion;
     }
 
     TransportStats.Peer stats() {

@@ -42,14 +42,6 @@ public interface PeerTransport extends AutoCloseable {
     boolean isReachable(String nodeId);
 
     /**
-     * Whether a connection to the peer is up, and the peer's version answers a question for the read index. Any thread.
-     */
-    boolean knowsReadIndex(String nodeId);
-
-    /** Whether the connection to a peer is up, and its version responds to a lease renewal. */
-    boolean knowsLeaseRenewal(String nodeId);
-
-    /**
      * Streams a snapshot of a group from a peer into a directory, without the files that the directory already has. Any
      * thread.
      *

@@ -53,11 +53,7 @@ final class SnapshotClient {
         SocketInput in = new SocketInput(socket, loop, local.timings().streamIdleMs());
         in.listen();
         Buffer request = Buffer.buffer();
-        if (peer.minorVersion() >= Handshake.MINOR_WITH_HELD_FILES) {
-            into.held().appendTo(request);
-        } else if (!into.held().names().isEmpty()) {
-            into.clear();
-        }
+        into.held().appendTo(request);
         socket.write(request.appendBuffer(SnapshotWire.request(groupId)));
         var _ = result.whenComplete((_, _) -> loop.runOnContext(_ -> socket.close()));
         threads.start("snapshot-from-" + nodeId, () -> {

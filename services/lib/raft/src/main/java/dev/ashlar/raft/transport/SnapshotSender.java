@@ -29,7 +29,7 @@ final class SnapshotSender {
         this.sentBytes = sentBytes;
     }
 
-    /** @param held the files that the peer has; empty for a peer that does not support origins */
+    /** @param held the files that the peer has; empty for a {@link SnapshotStream}, which has no origin */
     void send(SnapshotFiles snapshot, Optional<HeldFiles> held) throws IOException {
         List<String> names = snapshot.names();
         if (names.size() > TransportLimits.SNAPSHOT_FILES_MAX) {

@@ -18,7 +18,7 @@ import dev.ashlar.common.backup.SnapshotRecords;
  * u32 CRC32C of its data · {@code D} done: i64 applied index, i32 number of files, i64 total bytes · {@code X} failed:
  * reason.
  *
- * <p>Since minor version 1 the request may follow {@code H} held files: i64 origin, names with a line feed after each.
+ * <p>The request of a peer follows {@code H} held files: i64 origin, names with a line feed after each.
  * The response then begins with {@code O} origin: i64. An immutable file is {@code L} instead of {@code F}. A held file
  * that is part of the snapshot is {@code K} kept, with the same payload as {@code F} and no data. All {@code K} come
  * before the first file: the receiver can delete every other held file.

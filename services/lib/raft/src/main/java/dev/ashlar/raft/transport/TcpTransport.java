@@ -263,21 +263,6 @@ public final class TcpTransport implements PeerTransport {
     }
 
     @Override
-    public boolean knowsReadIndex(String nodeId) {
-        return speaks(nodeId, Handshake.MINOR_WITH_READ_INDEX);
-    }
-
-    @Override
-    public boolean knowsLeaseRenewal(String nodeId) {
-        return speaks(nodeId, Handshake.MINOR_WITH_LEASE_RENEWAL);
-    }
-
-    private boolean speaks(String nodeId, int minorVersion) {
-        OutboundPeer peer = peers.get(nodeId);
-        return peer != null && peer.isUp() && peer.minorVersion() >= minorVersion;
-    }
-
-    @Override
     public CompletableFuture<Long> fetchSnapshot(String nodeId, int groupId, SnapshotDirectory into) {
         return closed
                 ? CompletableFuture.failedFuture(new IOException("the transport is closed"))

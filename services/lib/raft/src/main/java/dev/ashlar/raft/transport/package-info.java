@@ -8,12 +8,12 @@
  * <ol>
  *   <li>Dialling side: {@code "ASHLPEER"}, u16 major, u16 minor, u16 length, body, u32 CRC32C of everything before.
  *       Body: u8 purpose (0 frames, 1 snapshot), i64 incarnation, cluster id, own node id, intended node id, each text
- *       as u8 length and UTF-8. Later versions append the proof, the promise and the sender: see {@code Handshake}.
+ *       as u8 length and UTF-8. Then the proof, the promise and the sender: see {@code Handshake}.
  *   <li>Accepting side: the same envelope; body: u8 accepted, i64 incarnation, reason. A wrong magic gets no response.
  *   <li>Frames: u32 length, u32 CRC32C of the payload, payload. The dialling side sends pings with a length of 0, and
  *       the other side responds with a length of 0. Either side closes the connection after 15 s without data.
- *   <li>Snapshot: records of u8 type, u32 length, u32 CRC32C, payload. The dialling side sends {@code Q}. The response
- *       is {@code F C* E} for each file, then {@code D}, or {@code X} with a reason at any point. See
+ *   <li>Snapshot: records of u8 type, u32 length, u32 CRC32C, payload. The dialling side sends {@code H+ Q}. The
+ *       response is {@code O}, {@code F C* E} for each file, then {@code D}, or {@code X} with a reason at any point. See
  *       {@code SnapshotWire}.
  * </ol>
  *

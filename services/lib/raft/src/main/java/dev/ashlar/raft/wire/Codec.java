@@ -48,14 +48,9 @@ public final class Codec {
     private static final int TRIGGER_ELECTION = 8;
     private static final int SNAPSHOT = 9;
     private static final int SNAPSHOT_ANSWER = 10;
-    /** Processes that do not know this kind and the next drop the frame: see {@code PeerTransport.knowsReadIndex}. */
     private static final int READ_INDEX = 11;
-
     private static final int READ_INDEX_ANSWER = 12;
-
-    /** Sent only to processes that know it: see {@code PeerTransport.knowsLeaseRenewal}. */
     private static final int LEASE_RENEWAL = 13;
-
     private static final int LEASE_RENEWED = 14;
 
     private final RaftModelFactory models;

@@ -121,10 +121,10 @@ class FastFailoverTest extends SimScenarioTest {
     }
 
     @Test
-    void aLeaderOfAnEarlierVersionKeepsTheLongPromise() {
+    void aLeaderWithALongLeaseKeepsTheLongPromise() {
         start(3);
         b.kill();
-        cluster.ofEarlierVersion.add(b.id);
+        b.shortLease = false;
         b.start();
         cluster.world.runFor(3 * SECOND);
         var unused = a.transfer(0, cluster.member(b.id));

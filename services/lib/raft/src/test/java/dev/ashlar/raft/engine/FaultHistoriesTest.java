@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 /**
  * Seeded histories of kills, pauses, partitions and leadership transfers, in virtual time. After each disturbance that
  * leaves a majority, every group must have a leader that commits within three seconds. In every fourth history one node
- * is of an earlier version, which does not know the read index. In two of three, some or all entries are heavy.
+ * has a long lease. In two of three, some or all entries are heavy.
  * Odd seeds have the log reserve. The message of a failure contains the seed.
  */
 @Tag("slow")
@@ -86,7 +86,7 @@ class FaultHistoriesTest {
         cluster.reserve = seed % 2 == 1 ? LogReserve.ON : LogReserve.OFF;
         plant.accept(cluster);
         if (seed % 4 == 0) {
-            cluster.ofEarlierVersion.add(cluster.nodes().getFirst().id);
+            cluster.nodes().getFirst().shortLease = false;
         }
         try {
             cluster.startAll();
@@ -100,10 +100,9 @@ class FaultHistoriesTest {
             cluster.world.runFor(15 * SECOND);
             cluster.checkConverged();
             assertThat(cluster.acknowledgedCount()).as("acknowledged commands").isGreaterThan(100);
-            // None can be answered while the node of the earlier version leads.
             assertThat(cluster.followerReads())
                     .as("reads that followers answered")
-                    .isGreaterThan(cluster.ofEarlierVersion.isEmpty() ? 100 : 0);
+                    .isGreaterThan(100);
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
         } finally {

@@ -122,19 +122,6 @@ class FollowerReadsTest extends SimClusterTest {
         assertThat(told).containsExactly("failed", "failed", "ready");
     }
 
-    /** The node throws when it receives a question that it does not know. */
-    @Test
-    void aLeaderOfAnEarlierVersionIsNotAsked() {
-        start(3);
-        cluster.ofEarlierVersion.add(leader.id);
-        List<String> told = new ArrayList<>();
-
-        barrier(told);
-        cluster.world.runFor(MS / 100);
-
-        assertThat(told).containsExactly("failed");
-    }
-
     private void barrier(List<String> told) {
         follower.barrier(0, () -> told.add("ready"), failure -> told.add("failed"));
     }

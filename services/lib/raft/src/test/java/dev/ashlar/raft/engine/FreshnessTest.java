@@ -46,7 +46,7 @@ class FreshnessTest extends SimClusterTest {
                         .setQuerySequenceNumber(0)
                         .setFlowControlSequenceNumber(0)
                         .build(),
-                PeerPromise.NONE);
+                new PeerPromise(VotePromise.DEFAULT_NANOS, false));
         cluster.world.runFor(10 * SECOND);
         assertThat(group.stalenessMs()).isGreaterThan(5_000);
     }

@@ -53,7 +53,6 @@ class HandOverDuringSnapshotTest extends SimScenarioTest {
         }
     }
 
-    /** Former leaders of 0.4.0 send such chunks. */
     @Test
     void theChunkOfAFollowerIsNoHeartbeat() {
         start(3);
@@ -72,7 +71,6 @@ class HandOverDuringSnapshotTest extends SimScenarioTest {
         assertThat(c.pulse().droppedMessages()).isEqualTo(dropped + 1);
     }
 
-    /** Followers of 0.4.0 send such echoes. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anEchoFromTheFutureExtendsNoLease(boolean isRenewal) {
@@ -89,7 +87,7 @@ class HandOverDuringSnapshotTest extends SimScenarioTest {
         Envelope envelope = new Envelope(
                 0, cluster.member(c.id).replicaId(), cluster.member(a.id).replicaId(), 1, DAY);
 
-        a.group(0).receive(envelope, response, PeerPromise.NONE);
+        a.group(0).receive(envelope, response, new PeerPromise(VotePromise.DEFAULT_NANOS, false));
 
         cluster.world.runFor(SECOND / 2);
         for (int ms = 0; ms < 500; ms++) {

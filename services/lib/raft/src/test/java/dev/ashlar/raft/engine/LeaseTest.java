@@ -96,19 +96,6 @@ class LeaseTest extends SimScenarioTest {
     }
 
     @Test
-    void aVoterThatStatesNoPromiseCountsWithTheDefault() {
-        startWithTimeout(6_000);
-        cluster.ofEarlierVersion.addAll(cluster.others(a));
-        cluster.world.runFor(6 * SECOND);
-        assertThat(a.group(0).leaseValid(Scope.NONE)).isTrue();
-
-        cluster.world.isolate(a.id, cluster.others(a));
-        cluster.world.runFor(12 * SECOND / 10);
-
-        assertThat(a.group(0).leaseValid(Scope.NONE)).isFalse();
-    }
-
-    @Test
     void votersThatRestartTwiceWithAShorterTimeoutKeepTheirPromises() {
         startWithTimeout(6_000);
         cluster.world.isolate(a.id, cluster.others(a));

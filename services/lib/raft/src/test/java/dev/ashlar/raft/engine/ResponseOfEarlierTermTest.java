@@ -47,7 +47,7 @@ class ResponseOfEarlierTermTest extends SimClusterTest {
                 new Envelope(
                         0, Endpoint.memberOf(from).replicaId(), group.local().replicaId(), 1, 0),
                 kind.of(from, term, group.node().state()),
-                PeerPromise.NONE);
+                new PeerPromise(VotePromise.DEFAULT_NANOS, false));
         leader.submit(0, new SimCommand(Long.MAX_VALUE, () -> {}, failure -> {}));
         cluster.world.runFor(1);
     }

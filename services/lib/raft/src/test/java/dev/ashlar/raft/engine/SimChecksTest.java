@@ -44,7 +44,7 @@ class SimChecksTest extends SimScenarioTest {
         Envelope envelope = new Envelope(
                 0, cluster.member(a.id).replicaId(), cluster.member(b.id).replicaId(), 3_600 * SECOND, 0);
 
-        b.group(0).receive(envelope, renewalOfA(), PeerPromise.NONE);
+        b.group(0).receive(envelope, renewalOfA(), new PeerPromise(VotePromise.DEFAULT_NANOS, false));
 
         assertThatThrownBy(() -> cluster.world.runFor(SECOND)).hasMessageContaining("an echo from the future");
     }

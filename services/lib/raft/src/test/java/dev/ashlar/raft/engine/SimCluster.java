@@ -68,8 +68,6 @@ final class SimCluster {
     boolean unknownOutcomesAreRefusals;
     /** Whether idle processes sync their logs now and then, as real ones do. */
     boolean probesDisks;
-    /** Ids of nodes that negotiate no read index, lease renewal or vote promise. {@link SimRelease} has a real release. */
-    final Set<String> ofEarlierVersion = new HashSet<>();
 
     /** Id of a node that does not vote; none by default. Must be set before the start. */
     String learner = "";

@@ -1,6 +1,10 @@
 package dev.ashlar.raft.engine;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.instruction.InvokeInstruction;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
@@ -47,5 +51,30 @@ final class SimRelease extends URLClassLoader {
         }
         Class<?> loaded = findLoadedClass(name);
         return loaded != null ? loaded : findClass(name);
+    }
+
+    /**
+     * The {@code GroupPort} of 0.7.0 calls two methods that this version's transport lacks, to learn whether a peer knows
+     * a message. Every reachable peer does.
+     */
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+        if (!name.equals(GroupPort.class.getName())) {
+            return super.findClass(name);
+        }
+        ClassTransform toReachable = ClassTransform.transformingMethodBodies((code, element) -> {
+            if (element instanceof InvokeInstruction call
+                    && call.name().stringValue().startsWith("knows")) {
+                code.invokeinterface(call.owner().asSymbol(), "isReachable", call.typeSymbol());
+            } else {
+                code.with(element);
+            }
+        });
+        try (InputStream in = findResource(name.replace('.', '/') + ".class").openStream()) {
+            byte[] bytes = ClassFile.of().transformClass(ClassFile.of().parse(in.readAllBytes()), toReachable);
+            return defineClass(name, bytes, 0, bytes.length);
+        } catch (IOException e) {
+            throw new ClassNotFoundException(name, e);
+        }
     }
 }

@@ -72,7 +72,6 @@ class SlowDiskTest extends SimClusterTest {
         assertThat(elections()).isZero();
     }
 
-    /** A coordinator of release 0.3.0 does not know the alarm, and moves the leadership back. */
     @Test
     void aLeadershipThatIsMovedBackStaysForAMinute() {
         leader.syncDelayNanos = 300 * MS;

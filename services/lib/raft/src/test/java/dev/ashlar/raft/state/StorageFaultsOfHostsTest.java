@@ -58,7 +58,7 @@ class StorageFaultsOfHostsTest {
         vertx.close();
     }
 
-    /** A sender of release 0.3.0 does not verify. */
+    /** The sender does not detect the damage. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aDamagedSenderIsReplaced(boolean verifies) throws IOException {

@@ -102,7 +102,7 @@ class HostilePeersTest {
     }
 
     @Test
-    void theHandshakeOfAnOlderReleaseStatesNoSender() throws Exception {
+    void theHandshakeOfAnOldReleaseWithoutTheSenderIsRefused() throws Exception {
         TcpTransport b = peers.startAs("b", B, 1, inboxB, String::isEmpty);
         byte[] current = hello(CLUSTER, A, 1, B);
         ByteBuffer older = ByteBuffer.wrap(Arrays.copyOf(current, current.length - Short.BYTES));
@@ -112,7 +112,7 @@ class HostilePeersTest {
         crc.update(older.array(), 0, end);
         older.putInt(end, (int) crc.getValue());
 
-        assertThat(answerTo(b, older.array()).accepted()).isTrue();
+        assertThat(answerTo(b, older.array()).reason()).isEqualTo(Handshake.TOO_OLD);
     }
 
     @Test
@@ -128,6 +128,18 @@ class HostilePeersTest {
         byte[] flipped = hello(CLUSTER, A, 1, B);
         flipped[20] ^= 1;
         assertThat(answerTo(b, flipped).reason()).contains("checksum");
+    }
+
+    @Test
+    void aPeerOfAnOldMinorVersionIsRefusedWithTheCauseAndTheCure() throws Exception {
+        TcpTransport b = peers.start(B, inboxB);
+        byte[] old = hello(CLUSTER, A, 1, B);
+        old[11] = 3;
+
+        Handshake.Answer response = answerTo(b, old);
+
+        assertThat(response.accepted()).isFalse();
+        assertThat(response.reason()).isEqualTo(Handshake.TOO_OLD).contains("older than 0.7.0", "Stop all");
     }
 
     @Test
@@ -283,7 +295,7 @@ class HostilePeersTest {
     }
 
     private static byte[] hello(String cluster, String from, long incarnation, String to) {
-        return Handshake.encode(new Hello(Purpose.FRAMES, cluster, from, incarnation, to, "", PeerPromise.NONE, ""));
+        return Handshake.encode(new Hello(Purpose.FRAMES, cluster, from, incarnation, to, "", TestPeers.PROMISE, ""));
     }
 
     private static byte[] joined(byte[] first, byte[] second) {

@@ -20,8 +20,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import dev.ashlar.raft.SnapshotFiles;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Golden test: the handshake and the stream of a snapshot as release 0.5.0 encodes them. */
+/** Golden test: the handshake and the stream of a snapshot as the last release encodes them. */
 class ReleasedStreamsTest {
     private static final HexFormat HEX = HexFormat.of();
     private static final String HELLO_FIELDS =
@@ -52,16 +53,19 @@ class ReleasedStreamsTest {
     Path into;
 
     @ParameterizedTest
-    @CsvSource({"FRAMES, 00, 9a8b5a07", "SNAPSHOT, 01, 695cdc97"})
-    void aHelloKeepsItsFieldsAndOnlyAppendsTheSender(Handshake.Purpose purpose, String code, String checksum)
-            throws IOException {
-        byte[] released = bytes("4153484c50454552 0001 0004 002a" + code + HELLO_FIELDS + checksum);
-
+    @CsvSource({"FRAMES, 00", "SNAPSHOT, 01"})
+    void aHelloKeepsItsBytes(Handshake.Purpose purpose, String code) throws IOException {
         byte[] written = Handshake.encode(hello(purpose, "me"));
 
-        assertThat(Handshake.decodeHello(released)).isEqualTo(hello(purpose, ""));
         assertThat(written).startsWith(bytes("4153484c50454552 0001 0004 002e" + code + HELLO_FIELDS + "0002 6d65"));
         assertThat(Handshake.decodeHello(written)).isEqualTo(hello(purpose, "me"));
+    }
+
+    @Test
+    void aHelloWithoutTheSenderIsRefusedAsTooOld() {
+        byte[] old = bytes("4153484c50454552 0001 0004 002a 00" + HELLO_FIELDS + "9a8b5a07");
+
+        assertThatThrownBy(() -> Handshake.decodeHello(old)).hasMessage(Handshake.TOO_OLD);
     }
 
     @ParameterizedTest
@@ -94,7 +98,7 @@ class ReleasedStreamsTest {
     }
 
     @Test
-    void aSnapshotForAPeerWithoutOriginsKeepsItsBytes() throws IOException {
+    void aSnapshotForABackupKeepsItsBytes() throws IOException {
         assertStream(Optional.empty(), new SnapshotDirectory(into), TABLE_AS_FILE + TABLE_DATA + REST);
     }
 

@@ -19,6 +19,7 @@ import dev.ashlar.raft.SnapshotFiles;
 
 /** Transports in this JVM behind one firewall. */
 final class TestPeers implements AutoCloseable {
+    static final PeerPromise PROMISE = new PeerPromise(1_500_000_000, false);
     static final String CLUSTER = "11111111-2222-3333-4444-555555555555";
     static final String A = "store-0.00000000000000aa";
     static final String B = "store-1.00000000000000bb";
@@ -37,7 +38,7 @@ final class TestPeers implements AutoCloseable {
 
     /** Records the received frames. */
     static class Inbox implements PeerHandler {
-        volatile PeerPromise ownPromise = PeerPromise.NONE;
+        volatile PeerPromise ownPromise = PROMISE;
         volatile PeerPromise peerPromise;
         final List<String> unreachable = new CopyOnWriteArrayList<>();
         final List<Received> frames = new CopyOnWriteArrayList<>();
