@@ -32,6 +32,7 @@ public final class AshlarClientBuilder {
     private boolean patient = true;
     private boolean brief;
     private boolean gather = true;
+    private Runnable onFailedAttempt = () -> {};
 
     AshlarClientBuilder() {}
 
@@ -125,6 +126,16 @@ public final class AshlarClientBuilder {
     }
 
     /**
+     * Sets a listener that runs after each attempt that has failed in a way that allows a retry.
+     *
+     * @hidden for the command line
+     */
+    public AshlarClientBuilder onFailedAttempt(Runnable listener) {
+        onFailedAttempt = listener;
+        return this;
+    }
+
+    /**
      * Sets whether concurrent puts and deletions may share requests. The default is true. With hundreds of writing
      * threads, batching halves the CPU time of the stores.
      */
@@ -166,6 +177,7 @@ public final class AshlarClientBuilder {
         }
         SharedHttp http = new SharedHttp(made, httpClient);
         ApiClient api = brief ? ApiClient.brief(made) : ApiClient.sharing(http, made, patient);
+        api.onFailedAttempt(onFailedAttempt);
         return new AshlarClient(new Sender(http, made, api, toLeaders, gather));
     }
 }

@@ -374,7 +374,8 @@ public final class Session {
         }
     }
 
-    private Connection connection(List<URI> endpoints) {
+    /** The settings for reaching these servers: the token, the trusted CAs and the timeout. */
+    public Connection connection(List<URI> endpoints) {
         return connection(endpoints, timeoutMs());
     }
 
@@ -394,8 +395,13 @@ public final class Session {
         return tokens().map(fixed::with).orElse(fixed);
     }
 
+    /** The file with the CAs to trust; empty for those of the system. */
+    public String caFile() {
+        return setting("--cacert", context().authority(), "ASHLAR_CA_FILE", "");
+    }
+
     private Optional<SSLContext> trust() {
-        String named = setting("--cacert", context().authority(), "ASHLAR_CA_FILE", "");
+        String named = caFile();
         return named.isEmpty() ? Optional.empty() : Optional.of(Tls.trusting(named));
     }
 

@@ -26,6 +26,7 @@ public final class ApiClient implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
 
     private final Map<String, String> commonHeaders = new ConcurrentHashMap<>();
+    private volatile Runnable onFailedAttempt = () -> {};
 
     private ApiClient(Connection connection, boolean patient, Transport transport) {
         this.connection = connection;
@@ -72,6 +73,11 @@ public final class ApiClient implements AutoCloseable {
         commonHeaders.put(name, value);
     }
 
+    /** Runs a listener after each attempt that has failed in a way that allows a retry, on the thread of the call. */
+    public void onFailedAttempt(Runnable listener) {
+        onFailedAttempt = listener;
+    }
+
     private Call withCommonHeaders(Call call) {
         if (commonHeaders.isEmpty()) {
             return call;
@@ -105,7 +111,8 @@ public final class ApiClient implements AutoCloseable {
 
     /** Like {@link #send(Call)}, with the given route. */
     public Answer send(Call call, Route route) throws InterruptedException {
-        return new Attempts(transport, connection, patient, closed, withCommonHeaders(call), route).run();
+        return new Attempts(transport, connection, patient, closed, withCommonHeaders(call), route, onFailedAttempt)
+                .run();
     }
 
     /**
@@ -114,7 +121,7 @@ public final class ApiClient implements AutoCloseable {
     public Answer sendGathered(Call call, Route route) throws InterruptedException {
         // A batch does not carry the headers of its calls, so writes are not batched while there are common headers.
         return commonHeaders.isEmpty()
-                ? new Attempts(gathered, connection, patient, closed, call, route).run()
+                ? new Attempts(gathered, connection, patient, closed, call, route, onFailedAttempt).run()
                 : send(call, route);
     }
 

@@ -46,6 +46,7 @@ final class Attempts {
     private final CountDownLatch closed;
     private final Call call;
     private final Route route;
+    private final Runnable onFailure;
     private final long lastTryMs;
     private final Failures failures = new Failures();
     private Optional<Answer> later = Optional.empty();
@@ -54,20 +55,25 @@ final class Attempts {
     private boolean arrived;
     private boolean timedOut;
 
-    /** @param closed a latch that is released when the client is closed */
+    /**
+     * @param closed a latch that is released when the client is closed
+     * @param onFailure runs after each attempt that has failed in a way that allows a retry
+     */
     Attempts(
             Transport transport,
             Connection connection,
             boolean patient,
             CountDownLatch closed,
             Call call,
-            Route route) {
+            Route route,
+            Runnable onFailure) {
         this.transport = transport;
         this.connection = connection;
         this.patient = patient;
         this.closed = closed;
         this.call = call;
         this.route = route;
+        this.onFailure = onFailure;
         Duration timeout = route.timeLimit()
                 .filter(limit -> limit.compareTo(connection.timeout()) < 0)
                 .orElse(connection.timeout());
@@ -130,7 +136,7 @@ final class Attempts {
                     return Optional.of(answer);
                 }
                 later = Optional.of(answer);
-                log(endpoint, "status " + answer.status());
+                report(endpoint, "status " + answer.status());
                 if (!followed) {
                     followed = true;
                     leaderOf(answer).filter(leader -> !leader.equals(endpoint)).ifPresent(round::addFirst);
@@ -138,7 +144,7 @@ final class Attempts {
             } catch (IOException failure) {
                 timedOut |= failure instanceof HttpTimeoutException;
                 route.failed(endpoint);
-                log(endpoint, Failures.reason(failure));
+                report(endpoint, Failures.reason(failure));
                 failures.add(endpoint, failure);
                 if (!Failures.neverArrived(failure)) {
                     arrived = true;
@@ -159,7 +165,8 @@ final class Attempts {
         return replaced;
     }
 
-    private void log(URI endpoint, String reason) {
+    private void report(URI endpoint, String reason) {
+        onFailure.run();
         Log.get()
                 .log(
                         Level.DEBUG,
