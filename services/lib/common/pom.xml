@@ -15,6 +15,12 @@
   </properties>
 
   <dependencies>
+    <!-- For the package syntax, which the coordinator does not use. -->
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

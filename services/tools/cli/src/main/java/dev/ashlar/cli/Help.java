@@ -13,6 +13,26 @@ final class Help {
             "get", "put", "ls", "history", "watch", "lock", "locks", "export", "diff", "status", "events", "gate",
             "backup", "dev", "context");
 
+    private static final String FOOTER = """
+
+        Exit codes:
+          0  done
+          1  not found, or a check failed
+          2  the command line is wrong
+          3  refused; the message says why
+          4  no store could be reached, there is no leader, or the outcome of a write is unknown
+
+        Examples:
+          ashlar dev                          start a cluster on this machine
+          ashlar put app/db/url postgres://db write a key
+          ashlar get app/db/url               read it, from any store
+          ashlar watch app/                   print the changes below app/
+          ashlar lock nightly -- ./backup.sh  run a command while holding a lock
+          ashlar status                       show the stores, the leaders and the health
+
+        `ashlar help COMMAND` describes one command.
+        """;
+
     private Help() {}
 
     /** Returns the general help, which lists all commands. */
@@ -21,33 +41,11 @@ final class Help {
                 + "Usage: ashlar COMMAND [OPTIONS] [ARGUMENTS]\n");
         for (Commands.Group group : Commands.GROUPS) {
             text.append('\n').append(group.heading()).append('\n');
-            for (String word : group.words()) {
-                Usage.entry(text, word, Commands.named(word).syntax().header());
-            }
+            text.append(Usage.commands(group.words().stream()
+                    .map(word -> Commands.named(word).syntax())
+                    .toList()));
         }
-        text.append("\nOptions of every command:\n");
-        Usage.options(text, Session.syntax().options());
-        Usage.footer(
-                text,
-                List.of(
-                        "",
-                        "Exit codes:",
-                        "  0  done",
-                        "  1  not found, or a check failed",
-                        "  2  the command line is wrong",
-                        "  3  refused; the message says why",
-                        "  4  no store could be reached, there is no leader, or the outcome of a write is unknown",
-                        "",
-                        "Examples:",
-                        "  ashlar dev                          start a cluster on this machine",
-                        "  ashlar put app/db/url postgres://db write a key",
-                        "  ashlar get app/db/url               read it, from any store",
-                        "  ashlar watch app/                   print the changes below app/",
-                        "  ashlar lock nightly -- ./backup.sh  run a command while holding a lock",
-                        "  ashlar status                       show the stores, the leaders and the health",
-                        "",
-                        "`ashlar help COMMAND` describes one command."));
-        return text.toString();
+        return text + "\nOptions of every command:\n" + Usage.options(Session.syntax()) + FOOTER;
     }
 
     /** Returns the help of one command. */

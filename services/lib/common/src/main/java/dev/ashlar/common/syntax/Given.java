@@ -6,30 +6,27 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
 /**
- * The parsed options and arguments of a command. An option is looked up by its last (long) name, and an argument by its
+ * The parsed options and arguments of a command. An option is looked up by its long name, and an argument by its
  * label.
  */
 public final class Given {
     private final Syntax syntax;
-    private final Map<String, List<String>> values = new HashMap<>();
-    private List<String> others = List.of();
+    private final Map<String, ArgSpec> declared = new HashMap<>();
+    private final List<String> others;
 
-    Given(Syntax syntax) {
+    /** @param parsed picocli's models of the options and arguments, which hold their values */
+    Given(Syntax syntax, List<? extends ArgSpec> parsed, List<String> others) {
         this.syntax = syntax;
+        this.others = List.copyOf(others);
+        parsed.forEach(arg -> declared.put(nameOf(arg), arg));
     }
 
-    void add(String name, String value) {
-        List<String> all = values.get(name);
-        if (all == null) {
-            all = new ArrayList<>();
-            values.put(name, all);
-        }
-        all.add(value);
-    }
-
-    void pass(List<String> words) {
-        others = List.copyOf(words);
+    static String nameOf(ArgSpec arg) {
+        return arg instanceof OptionSpec option ? option.longestName() : arg.paramLabel();
     }
 
     /** The words to pass on to another program, in their order; see {@link Syntax#passesOn()}. */
@@ -37,16 +34,16 @@ public final class Given {
         return others;
     }
 
+    /** Whether the option or argument was given. {@code --flag=false} counts as not given. */
     public boolean has(String name) {
-        known(name);
-        return values.containsKey(name);
+        ArgSpec arg = declared(name);
+        return !arg.stringValues().isEmpty() && !Boolean.FALSE.equals(arg.getValue());
     }
 
     /** The value of an option or argument. If none was given, the option's default, or null. */
     public String text(String name) {
-        String otherwise = known(name);
-        List<String> all = values.get(name);
-        return all == null ? otherwise : all.get(all.size() - 1);
+        List<String> all = texts(name);
+        return all.isEmpty() ? (String) declared(name).initialValue() : all.getLast();
     }
 
     public String text(String name, String otherwise) {
@@ -55,9 +52,7 @@ public final class Given {
     }
 
     public List<String> texts(String name) {
-        known(name);
-        List<String> all = values.get(name);
-        return all == null ? List.of() : List.copyOf(all);
+        return List.copyOf(declared(name).stringValues());
     }
 
     /** A whole number, or null. */
@@ -92,20 +87,12 @@ public final class Given {
         return paths;
     }
 
-    /**
-     * Returns the default of an option, or null. Throws if the syntax does not declare the name, which is a bug in the
-     * command.
-     */
-    private String known(String name) {
-        Syntax.Option option = syntax.find(name);
-        if (option != null) {
-            return option.otherwise();
+    /** Throws if the syntax does not declare the name, which is a bug in the command. */
+    private ArgSpec declared(String name) {
+        ArgSpec arg = declared.get(name);
+        if (arg == null) {
+            throw new IllegalArgumentException(syntax.name() + " declares no " + name);
         }
-        for (Syntax.Argument argument : syntax.arguments()) {
-            if (argument.label().equals(name)) {
-                return null;
-            }
-        }
-        throw new IllegalArgumentException(syntax.name() + " declares no " + name);
+        return arg;
     }
 }

@@ -5,39 +5,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The arguments and options of one command, with their help. Built by one thread. */
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+
+/** The arguments and options of one command, with their help: a builder of picocli's model. Built by one thread. */
 public final class Syntax {
-    /**
-     * A positional argument.
-     *
-     * @param many whether it takes all remaining words
-     */
-    public record Argument(String label, String help, boolean required, boolean many) {}
-
-    /**
-     * An option: a word that begins with a dash.
-     *
-     * @param names all names of the option; the last one is the name for {@link Given}
-     * @param label name of its value in the help; empty for a flag
-     * @param otherwise the default value, or null
-     * @param many whether it may be given more than once
-     */
-    public record Option(
-            List<String> names, String label, String help, String otherwise, boolean required, boolean many) {
-        public String name() {
-            return names.get(names.size() - 1);
-        }
-
-        public boolean flag() {
-            return label.isEmpty();
-        }
-    }
-
     private final String name;
     private final String header;
     private final List<String> description = new ArrayList<>();
-    private final List<Argument> arguments = new ArrayList<>();
-    private final List<Option> options = new ArrayList<>();
+    private final List<PositionalParamSpec.Builder> arguments = new ArrayList<>();
+    private final List<OptionSpec.Builder> options = new ArrayList<>();
     private final List<String> footer = new ArrayList<>();
     private final Map<String, String> habits = new HashMap<>();
     private boolean passesOn;
@@ -54,50 +32,44 @@ public final class Syntax {
 
     /** Adds a required positional argument. */
     public Syntax argument(String label, String help) {
-        arguments.add(new Argument(label, help, true, false));
-        return this;
+        return add(single(label, help).arity("1").required(true));
     }
 
     /** Adds an optional positional argument. */
     public Syntax optional(String label, String help) {
-        arguments.add(new Argument(label, help, false, false));
-        return this;
+        return add(single(label, help).arity("0..1"));
     }
 
     /** Adds a positional argument that takes all remaining words, which may be none. */
     public Syntax rest(String label, String help) {
-        arguments.add(new Argument(label, help, false, true));
-        return this;
+        return add(remaining().paramLabel(label).description(help));
     }
 
-    /** An option without a value. */
+    /** Adds an option without a value. */
     public Syntax flag(String names, String help) {
-        return option(names, "", help);
+        return add(named(names, help).type(boolean.class));
     }
 
-    /** An option with a value; {@code names} have a comma between them, the long one last. */
+    /** Adds an option with a value; {@code names} have a comma between them. */
     public Syntax option(String names, String label, String help) {
-        options.add(new Option(split(names), label, help, null, false, false));
-        return this;
+        return add(named(names, help).paramLabel(label).type(String.class));
     }
 
-    /** An option that may be given more than once. */
+    /** Adds an option that may be given more than once. */
     public Syntax list(String names, String label, String help) {
-        options.add(new Option(split(names), label, help, null, false, true));
-        return this;
+        return add(named(names, help).paramLabel(label).type(List.class).auxiliaryTypes(String.class));
     }
 
     /** Makes the most recently added option required. */
     public Syntax required() {
-        Option last = options.remove(options.size() - 1);
-        options.add(new Option(last.names, last.label, last.help, null, true, last.many));
+        OptionSpec.Builder last = options.getLast();
+        last.required(true).description(last.description()[0] + " Required.");
         return this;
     }
 
     /** Sets the default value of the most recently added option. */
     public Syntax otherwise(String value) {
-        Option last = options.remove(options.size() - 1);
-        options.add(new Option(last.names, last.label, last.help, value, false, last.many));
+        options.getLast().initialValue(value);
         return this;
     }
 
@@ -141,16 +113,26 @@ public final class Syntax {
         return description;
     }
 
-    public List<Argument> arguments() {
-        return arguments;
+    /** Returns new models of the arguments. picocli stores the values of one command line in a model. */
+    public List<PositionalParamSpec> arguments() {
+        return arguments.stream().map(PositionalParamSpec.Builder::build).toList();
     }
 
-    public List<Option> options() {
-        return options;
+    /** Returns new models of the options. */
+    public List<OptionSpec> options() {
+        return options.stream().map(OptionSpec.Builder::build).toList();
     }
 
     public List<String> footer() {
         return footer;
+    }
+
+    /** Returns new models of the arguments and options, which call {@code check} before they take a word. */
+    List<ArgSpec> checkedBy(WordCheck check) {
+        List<ArgSpec> all = new ArrayList<>();
+        arguments.forEach(argument -> all.add(argument.preprocessor(check).build()));
+        options.forEach(option -> all.add(option.preprocessor(check).build()));
+        return all;
     }
 
     /** Returns the {@link #habit} hint for an unknown option, or the empty string. */
@@ -162,18 +144,34 @@ public final class Syntax {
         return passesOn;
     }
 
-    /** The option with this name, or null. */
-    Option find(String named) {
-        for (Option option : options) {
-            if (option.names.contains(named)) {
-                return option;
-            }
-        }
-        return null;
+    /** Returns an argument that takes, one by one, the words after the arguments that were added so far. */
+    PositionalParamSpec.Builder remaining() {
+        return PositionalParamSpec.builder()
+                .index(arguments.size() + "..*")
+                .arity("0..1")
+                .type(List.class)
+                .auxiliaryTypes(String.class);
     }
 
-    private static List<String> split(String names) {
-        int comma = names.indexOf(", ");
-        return comma < 0 ? List.of(names) : List.of(names.substring(0, comma), names.substring(comma + 2));
+    private PositionalParamSpec.Builder single(String label, String help) {
+        return PositionalParamSpec.builder()
+                .index(String.valueOf(arguments.size()))
+                .paramLabel(label)
+                .description(help)
+                .type(String.class);
+    }
+
+    private static OptionSpec.Builder named(String names, String help) {
+        return OptionSpec.builder(names.split(", ", -1)).description(help);
+    }
+
+    private Syntax add(PositionalParamSpec.Builder argument) {
+        arguments.add(argument);
+        return this;
+    }
+
+    private Syntax add(OptionSpec.Builder option) {
+        options.add(option);
+        return this;
     }
 }

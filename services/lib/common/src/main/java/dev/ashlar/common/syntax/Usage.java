@@ -1,90 +1,62 @@
 package dev.ashlar.common.syntax;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
-/** The help of a command as text. */
+import picocli.CommandLine;
+import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** The help of a command as text, in picocli's layout. */
 public final class Usage {
-    private static final int LEFT_CHARS = 30;
-    private static final int WIDTH_CHARS = 110;
+    private static final int NAMES_CHARS = 26;
+    private static final int WIDTH_CHARS = 120;
 
     private Usage() {}
 
     /** Returns the usage line (synopsis) of a command. */
     public static String line(Syntax syntax) {
-        StringBuilder line = new StringBuilder("Usage: ashlar ").append(syntax.name());
-        if (!syntax.options().isEmpty() || syntax.isPassingOn()) {
-            line.append(" [OPTIONS]");
-        }
-        for (Syntax.Option option : syntax.options()) {
-            if (option.required()) {
-                line.append(' ').append(option.name()).append(' ').append(option.label());
-            }
-        }
-        for (Syntax.Argument argument : syntax.arguments()) {
-            String word = argument.many() ? argument.label() + "..." : argument.label();
-            line.append(argument.required() ? " " + word : " [" + word + "]");
-        }
-        return line.toString();
+        return "Usage: " + model(syntax).getHelp().synopsis(0).strip();
     }
 
     /** Returns the full help of a command. */
     public static String of(Syntax syntax) {
-        StringBuilder text = new StringBuilder();
-        wrap(text, syntax.header(), 0);
-        for (String paragraph : syntax.description()) {
-            wrap(text, paragraph, 0);
-        }
-        text.append('\n').append(line(syntax)).append('\n');
-        if (!syntax.arguments().isEmpty() || !syntax.options().isEmpty()) {
-            text.append('\n');
-        }
-        for (Syntax.Argument argument : syntax.arguments()) {
-            entry(text, argument.label(), argument.help());
-        }
-        options(text, syntax.options());
-        footer(text, syntax.footer());
-        return text.toString();
+        return model(syntax).getUsageMessage();
     }
 
-    public static void options(StringBuilder text, List<Syntax.Option> options) {
-        for (Syntax.Option option : options) {
-            String names = (option.names().size() == 1 && option.name().startsWith("--") ? "    " : "")
-                    + String.join(", ", option.names());
-            entry(text, option.flag() ? names : names + " " + option.label(), option.help());
-        }
+    /** Returns a table of the options. */
+    public static String options(Syntax syntax) {
+        return model(syntax).getHelp().optionList();
     }
 
-    public static void footer(StringBuilder text, List<String> lines) {
-        for (String line : lines) {
-            text.append(line).append('\n');
-        }
+    /** Returns a table of the commands' names and headers. */
+    public static String commands(List<Syntax> commands) {
+        Map<String, String> rows = new LinkedHashMap<>();
+        commands.forEach(command -> rows.put(command.name(), command.header()));
+        return model(new Syntax("", "")).getHelp().createTextTable(rows).toString();
     }
 
-    /** Appends a row of the help: a name in the left column, and its description in the right column. */
-    public static void entry(StringBuilder text, String left, String help) {
-        text.append("  ").append(left);
-        if (left.length() > LEFT_CHARS - 4) {
-            text.append('\n').append(" ".repeat(LEFT_CHARS));
-        } else {
-            text.append(" ".repeat(LEFT_CHARS - 2 - left.length()));
-        }
-        wrap(text, help, LEFT_CHARS);
+    private static CommandLine model(Syntax syntax) {
+        CommandSpec spec = CommandSpec.create().interpolateVariables(false).name("ashlar " + syntax.name());
+        syntax.arguments().forEach(spec::addPositional);
+        syntax.options().forEach(spec::addOption);
+        spec.usageMessage()
+                .width(WIDTH_CHARS)
+                .longOptionsMaxWidth(NAMES_CHARS)
+                .header(literal(Stream.concat(Stream.of(syntax.header()), syntax.description().stream())))
+                .synopsisHeading("%nUsage: ")
+                .abbreviateSynopsis(true)
+                .parameterListHeading("%nArguments:%n")
+                .optionListHeading("%nOptions:%n")
+                .sortOptions(false)
+                .footer(literal(syntax.footer().stream()));
+        return new CommandLine(spec).setSeparator(" ").setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF));
     }
 
-    /** Breaks lines between words; the cursor is at {@code column} already. */
-    private static void wrap(StringBuilder text, String words, int column) {
-        int at = column;
-        for (String word : words.split(" ", -1)) {
-            if (at > column && at + 1 + word.length() > WIDTH_CHARS) {
-                text.append('\n').append(" ".repeat(column));
-                at = column;
-            } else if (at > column) {
-                text.append(' ');
-                at++;
-            }
-            text.append(word);
-            at += word.length();
-        }
-        text.append('\n');
+    /** Escapes lines that picocli reads as format strings. */
+    private static String[] literal(Stream<String> lines) {
+        return lines.map(line -> line.replace("%", "%%")).toArray(String[]::new);
     }
 }

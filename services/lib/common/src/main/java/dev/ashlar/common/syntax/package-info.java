@@ -1,5 +1,6 @@
 /**
- * Command-line parsing and help. A command declares its {@link dev.ashlar.common.syntax.Syntax} with method calls; the
- * parser, the help and the completion read it. Reflection over annotations would take longer than most commands do.
+ * Command-line parsing and help, by picocli. A command declares its {@link dev.ashlar.common.syntax.Syntax} with method
+ * calls, since annotations would need reflection metadata in the native executables. A module that uses this package
+ * declares picocli as its own dependency.
  */
 package dev.ashlar.common.syntax;

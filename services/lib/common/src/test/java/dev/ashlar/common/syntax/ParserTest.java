@@ -4,7 +4,9 @@ import java.util.List;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -96,7 +98,13 @@ class ParserTest {
                 "k --ttl 1s --ttl 2s",
                 "-x",
                 "k --force=yes",
-                "k -fx"
+                "k -fx",
+                "k --force=",
+                "k -hunter2",
+                "k --ttl -- 5s",
+                "k -ft= 5s",
+                "k --forc",
+                "--help=false"
             })
     void aMistakeIsRefused(String line) {
         assertThatThrownBy(() -> parse(line)).isInstanceOf(UsageException.class);
@@ -126,6 +134,70 @@ class ParserTest {
 
         assertThat(parsed.given().others()).containsExactly("-c", "1,64", "--any", "--clients=3");
         assertThat(parsed.common().text("--endpoint")).isEqualTo("URL");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"@pom.xml", "@@a", "${sys:user.home}", "\"a b\"", "a,b", "_NULL_", "true", " ", ""})
+    void textArrivesUnchanged(String text) {
+        List<String> line = List.of("-f", text, text, text, "--ttl", text, "--if=" + text);
+
+        Given given = Parser.parse(COMMON, syntax, line).given();
+
+        assertThat(List.of("KEY", "VALUE", "MORE", "--ttl", "--if"))
+                .allSatisfy(name -> assertThat(given.texts(name)).containsExactly(text));
+    }
+
+    @Test
+    void picoclisSystemPropertiesNeitherChangeNorPrintValues() {
+        System.setProperty("picocli.trimQuotes", "true");
+        System.setProperty("picocli.trace", "DEBUG");
+        try {
+            assertThat(parse("k \"v\"").given().text("VALUE")).isEqualTo("\"v\"");
+            assertThat(CommandLine.tracer().isOff()).isTrue();
+        } finally {
+            System.clearProperty("picocli.trimQuotes");
+            System.clearProperty("picocli.trace");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--if -error, -error", "--if -Dx=y, -Dx=y", "--if=--force, --force", "--if=--, --"})
+    void theValueOfAnOptionMayBeginWithADash(String option, String value) {
+        assertThat(parse("k " + option).given().texts("--if")).containsExactly(value);
+    }
+
+    @Test
+    void onlyTheFirstDoubleDashEndsTheOptions() {
+        assertThat(parse("k v -- git log -- -e").given().texts("MORE")).containsExactly("git", "log", "--", "-e");
+    }
+
+    @Test
+    void aFlagMayBeRepeatedAndTheLastOneCounts() {
+        assertThat(parse("k -f -f").given().has("--force")).isTrue();
+        assertThat(parse("k -f --force=false").given().has("--force")).isFalse();
+    }
+
+    @Test
+    void anOptionOfTheCommandHidesACommonOne() {
+        syntax.list("-o, --output", "FILE", "");
+
+        Parser.Parsed parsed = parse("k -o a -o b");
+
+        assertThat(parsed.given().texts("--output")).containsExactly("a", "b");
+        assertThat(parsed.common().has("--output")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"k --usr=root:secret", "k --usr root:secret", "k -t a -t secret", "k --force=secret"})
+    void aMessageLeavesOutTheValueOfAnOption(String line) {
+        assertThatThrownBy(() -> parse(line)).isInstanceOf(UsageException.class).hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void anotherProgramsOptionIsNotReadAsAShortOptionWithItsValue() {
+        syntax.habit("tags", "there are no tags");
+
+        assertThatThrownBy(() -> parse("k -tags")).hasMessage("there is no option -tags; there are no tags");
     }
 
     private Parser.Parsed parse(String line) {

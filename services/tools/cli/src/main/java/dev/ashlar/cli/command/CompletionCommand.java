@@ -3,6 +3,8 @@ package dev.ashlar.cli.command;
 import java.util.ArrayList;
 import java.util.List;
 
+import picocli.CommandLine.Model.OptionSpec;
+
 import dev.ashlar.cli.Command;
 import dev.ashlar.cli.Commands;
 import dev.ashlar.cli.ExitCode;
@@ -161,12 +163,12 @@ public final class CompletionCommand implements Command {
                 Syntax syntax = Commands.named(word).syntax();
                 String names = syntax.arguments().isEmpty()
                         ? ""
-                        : names(word, syntax.arguments().getFirst().label());
+                        : names(word, syntax.arguments().getFirst().paramLabel());
                 cases.append("    " + word + ") words=\"" + options(syntax) + "\"" + assigned(names));
-                for (Syntax.Option option : syntax.options()) {
-                    String named = names(word, option.label());
+                for (OptionSpec option : syntax.options()) {
+                    String named = names(word, option.paramLabel());
                     if (!named.isEmpty()) {
-                        values.append("    \"" + word + " " + option.name() + "\")" + assigned(named));
+                        values.append("    \"" + word + " " + option.longestName() + "\")" + assigned(named));
                     }
                 }
             }
@@ -198,7 +200,7 @@ public final class CompletionCommand implements Command {
 
     private static String options(Syntax syntax) {
         List<String> names = new ArrayList<>();
-        syntax.options().forEach(option -> names.addAll(option.names()));
+        syntax.options().forEach(option -> names.addAll(List.of(option.names())));
         return String.join(" ", names);
     }
 }
