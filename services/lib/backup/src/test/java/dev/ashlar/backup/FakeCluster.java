@@ -45,8 +45,8 @@ public final class FakeCluster implements AutoCloseable {
 
     /** Number of requests that still get 503. */
     public final AtomicInteger unavailable = new AtomicInteger();
-    /** Number of checks of a keyspace that are still refused as before the cluster is finalized. */
-    public final AtomicInteger notFinalized = new AtomicInteger();
+    /** Number of views in which the shards still have data format 3. */
+    public final AtomicInteger migrating = new AtomicInteger();
 
     /** Number of views that still have no shards, as before the store is registered. */
     public final AtomicInteger unregistered = new AtomicInteger();
@@ -58,24 +58,24 @@ public final class FakeCluster implements AutoCloseable {
     public volatile int refusesPutsFrom = Integer.MAX_VALUE;
     public volatile boolean failsToClose;
 
-    /** As a store of 0.1.0 does for the read of a key. Such a store never closes its keys. */
-    public volatile boolean refusesRestoreParameter;
-
-    /** As stores do from 0.4.0 on. */
-    public volatile boolean listsClosedKeys;
+    /** Whether a shard's history is too long for its revision to be raised. */
+    public volatile boolean hasLongHistory;
 
     /** The rows that have arrived. */
     public final List<EtcdRow> savedRows = new CopyOnWriteArrayList<>();
     /** Number of requests with rows that still get 504. */
     public final AtomicInteger stalledRows = new AtomicInteger();
 
-    /** As stores do from 0.5.0 on. */
-    public volatile boolean counts = true;
+    /** Requests whose URI contains this text get {@link #refusal}. */
+    public volatile String refused = "no request";
+
+    public volatile int refusal;
     /** Number of rows of keys that are still acknowledged and dropped. */
     public final AtomicInteger droppedRows = new AtomicInteger();
 
     public volatile int shards = 1;
-    public volatile int format = 3;
+    /** In format 3, only the requests of a restore reach the keys, and the keys cannot be closed. */
+    public volatile int format = 4;
 
     /** Whether a restore has closed the keys. */
     public volatile boolean isClosed;
@@ -130,9 +130,12 @@ public final class FakeCluster implements AutoCloseable {
     private Response respond(HttpExchange exchange, byte[] sent) throws IOException {
         String path = exchange.getRequestURI().getPath();
         String query = String.valueOf(exchange.getRequestURI().getQuery());
-        boolean passes = query.equals("restore=true") || (listsClosedKeys && query.startsWith("restore=true&"));
-        if (refusesRestoreParameter && passes && path.startsWith("/v1/kv/")) {
-            return problem(400, "invalid_argument", "parameter 'restore' is unknown");
+        boolean passes = query.startsWith("restore=true");
+        if (exchange.getRequestURI().toString().contains(refused)) {
+            return problem(refusal, "refused", "refused by the test");
+        }
+        if (format < 4 && !passes && path.startsWith("/v1/kv")) {
+            return problem(500, "internal", "closed for the migration");
         }
         if (isClosed && !passes && (path.startsWith("/v1/kv") || path.equals("/v1/batch"))) {
             return problem(503, "restoring", "closed");
@@ -147,10 +150,20 @@ public final class FakeCluster implements AutoCloseable {
                                 "shards",
                                 Collections.nCopies(
                                         unregistered.getAndDecrement() > 0 ? 0 : shards,
-                                        Map.of("data", Map.of("format", format))))));
-            case "/v1/keyspaces" -> new Response(200, "{\"keyspaces\":[]}");
+                                        Map.of(
+                                                "data",
+                                                Map.of("format", migrating.getAndDecrement() > 0 ? 3 : format))))));
+            case "/v1/keyspaces" ->
+                new Response(
+                        200,
+                        JsonValue.line(Map.of(
+                                "keyspaces",
+                                keyspacesBegun.stream()
+                                        .map(name -> Map.of("name", name, "state", "restoring"))
+                                        .toList())));
+            case "/v1/seed" -> new Response(200, "{\"state\":\"formed\"}");
             case "/v1/batch" -> batch(sent);
-            case "/v1/revision" -> written("revision");
+            case "/v1/revision" -> hasLongHistory ? problem(409, "conflict", "not new") : written("revision");
             default ->
                 path.startsWith("/v1/keyspaces/")
                         ? keyspace(path.split("/", -1), query, sent)
@@ -159,8 +172,8 @@ public final class FakeCluster implements AutoCloseable {
     }
 
     private Response setClosed(boolean closes) {
-        if (refusesRestoreParameter) {
-            return problem(404, "not_found", "no such route");
+        if (format < 4) {
+            return problem(409, "conflict", "a shard does not have data format 4 yet");
         }
         if (closes && failsToClose) {
             return problem(500, "internal", "failed");
@@ -169,7 +182,7 @@ public final class FakeCluster implements AutoCloseable {
             return problem(409, "conflict", "the keyspace default is being restored");
         }
         isClosed = closes;
-        return new Response(200, listsClosedKeys ? "{\"revision\":5}" : "{}");
+        return new Response(200, "{\"revision\":5}");
     }
 
     /** One key a page, so that a client has to follow the cursor. */
@@ -236,10 +249,7 @@ public final class FakeCluster implements AutoCloseable {
             return page("");
         }
         if (query.contains("count=true")) {
-            return counts ? count(name, sent.length == 0) : problem(400, "invalid_argument", "'count' is unknown");
-        }
-        if (notFinalized.getAndDecrement() > 0) {
-            return problem(409, "conflict", "finalize first");
+            return count(name, sent.length == 0);
         }
         boolean isOfNoBackup = query.contains("backup=none");
         boolean endsLeases = query.contains("end_leases=true");
@@ -271,6 +281,9 @@ public final class FakeCluster implements AutoCloseable {
                 keyRows.merge(name, 1, Integer::sum);
             }
             rows.add(List.of("key", "auth", "lease", "revision").get((row[0] >> 3) - 1));
+        }
+        if (name.equals("default") && rows.toString().endsWith("revision")) {
+            format = 4;
         }
         return written(rows.toString());
     }

@@ -114,23 +114,11 @@ class BackupPipesTest {
                 .doesNotContain("another value");
     }
 
-    @Test
-    void aClusterThatCannotCloseItsKeysIsNotToldToResume() throws Exception {
-        emptyCluster()
-                .refuses(409, "conflict", "finalize first")
-                .refuses(409, "conflict", "finalize first")
-                .refuses(500, "internal", "the disk has failed");
-
-        assertThat(ashlar(backup("a"), "restore", "-")).isNotZero();
-
-        assertThat(err.toString(StandardCharsets.UTF_8))
-                .contains("the disk has failed", "import - --if-absent")
-                .doesNotContain("--resume");
-    }
-
-    /** The responses to the checks of a restore: the shards, the keys are open, and there are none. */
+    /** The responses to the checks of a restore: the shards, default is empty, the keys are open, and there are none. */
     private FakeStore emptyCluster() {
         return store.answers(200, "{\"shards\":[{},{}]}")
+                .answers(200, "{\"keyspaces\":[]}")
+                .answers(200, "")
                 .answers(200, "{\"items\":[],\"cursor\":null}")
                 .answers(200, "{\"items\":[],\"cursor\":null}");
     }
@@ -147,8 +135,8 @@ class BackupPipesTest {
     void jsonIsKept() throws Exception {
         assertThat(ashlar(backup("a"), "backup", "--verify", "-", "-o", "json")).isZero();
         emptyCluster()
-                .answers(409, "{\"code\":\"conflict\",\"detail\":\"finalize first\"}")
-                .refuses(409, "conflict", "finalize first")
+                .refuses(409, "conflict", "the shard is not new")
+                .answers(200, "{\"closed\":true}")
                 .answers(200, "{\"items\":[{\"status\":201,\"key\":\"a\",\"revision\":1}],\"failed\":0}");
         assertThat(ashlar(backup("a"), "restore", "-", "-o", "json")).isZero();
 
@@ -156,7 +144,7 @@ class BackupPipesTest {
                         {"file":"-","cluster_id":"c-1","shards":1,"keys":1}
                         {"restored":1,"were_there":0}
                         """);
-        assertThat(err.toString(StandardCharsets.UTF_8)).contains("start over", "finalize first");
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("start over", "the shard is not new");
     }
 
     @Test

@@ -155,13 +155,7 @@ public final class CheckpointDownload implements Download.Source {
                     .filter(refusal -> refusal.status() < 429)
                     .max(Comparator.comparingInt(Answer::status));
             if (lasting.isPresent()) {
-                throw lasting.get().status() == 400 || lasting.get().status() == 404
-                        ? new AshlarException(
-                                "conflict",
-                                409,
-                                "a checkpoint needs stores of 0.6.0 or later, so no backup was made."
-                                        + " Finish the upgrade, or leave --checkpoint out.")
-                        : Problem.of(lasting.get());
+                throw Problem.of(lasting.get());
             }
             if (System.nanoTime() - deadlineNanos > 0) {
                 if (asksStalled || stalled.isEmpty()) {

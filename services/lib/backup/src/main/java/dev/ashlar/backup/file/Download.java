@@ -18,7 +18,7 @@ import dev.ashlar.common.disk.PrivateFiles;
 
 /** Downloads a backup from a store, and verifies it while it arrives. */
 public final class Download {
-    /** Asks for each value once. Older stores ignore the parameter. */
+    /** Asks for each value once. */
     private static final String PATH = "/v1/backup?compact=true";
 
     private static final int BUFFER_BYTES = 1 << 20;
@@ -70,10 +70,6 @@ public final class Download {
             throws IOException, InterruptedException {
         try (InputStream in = stores.stream(PATH + excluded.inQuery())) {
             Contents contents = Contents.verify(new Tee(in, out), progress);
-            if (contents.keyspaces().stream().anyMatch(saved -> excluded.names().contains(saved.name()))) {
-                throw new IOException("a store before 0.4.0, or a coordinator before 0.5.0, cannot exclude a keyspace:"
-                        + " finish the upgrade first");
-            }
             out.flush();
             return contents;
         }

@@ -23,7 +23,6 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.cluster.ClusterHeader;
 import dev.ashlar.common.disk.FreeSpace;
-import dev.ashlar.common.error.ErrorCode;
 
 /**
  * The command of the backup CronJob: {@code backup DIRECTORY}.
@@ -158,26 +157,16 @@ final class BackupJob {
         }
     }
 
-    /** A cluster that is being upgraded may refuse a checkpoint before its first byte, and must still be backed up. */
     private Download.Source source(ApiClient stores, String what) {
-        Download.Source logical = Download.logical(stores, ExcludedKeyspaces.NONE, Progress.inLog(System.out, what));
+        Progress progress = Progress.inLog(System.out, what);
         if (!makesCheckpoints) {
-            return logical;
+            return Download.logical(stores, ExcludedKeyspaces.NONE, progress);
         }
-        CheckpointDownload checkpoints = new CheckpointDownload(stores, Progress.inLog(System.out, what));
+        CheckpointDownload checkpoints = new CheckpointDownload(stores, progress);
         return out -> {
-            ByteCounter written = new ByteCounter(out);
-            try {
-                Backup checkpoint = checkpoints.writeTo(written);
-                System.out.println(what + ": received a checkpoint");
-                return checkpoint;
-            } catch (AshlarException refused) {
-                if (refused.status() != ErrorCode.CONFLICT.status() || written.bytes > 0) {
-                    throw refused;
-                }
-                System.out.println(what + ": trying a logical backup, since the stores send no other kind now");
-                return logical.writeTo(out);
-            }
+            Backup checkpoint = checkpoints.writeTo(out);
+            System.out.println(what + ": received a checkpoint");
+            return checkpoint;
         };
     }
 

@@ -136,9 +136,6 @@ final class RestoreJob {
                 new Restore.Settings(settings.timeout(), sortDirectory()),
                 note -> System.out.println("restore: " + note));
         Restore.Result result = restore.plan().run(Progress.inLog(System.out, "restore"));
-        if (!result.isVerified()) {
-            System.out.println("restore: " + Restore.UNVERIFIED);
-        }
         System.out.println(
                 "restore: " + RestoreRecord.done(chosen.file().getFileName().toString(), chosen.contents(), result));
         if (!result.conflicts().isEmpty()) {

@@ -49,7 +49,7 @@ final class CheckpointRestore implements Restorer {
     private Optional<Path> logicalFile = Optional.empty();
     /** The store for whose free space the seeding was planned. */
     private URI seededStore;
-    /** Revision of the staged seed; empty unless this object has sent it to a store since 0.7.0. */
+    /** Revision of the staged seed; empty unless this object has sent it to a store. */
     private OptionalLong seedRevision = OptionalLong.empty();
 
     private Map<String, Target.Listed> listed = Map.of();
@@ -154,8 +154,7 @@ final class CheckpointRestore implements Restorer {
                 backup.keys(),
                 0,
                 backup.etcdKeys() - deleted.stream().mapToLong(saved::get).sum(),
-                deleted.stream().map(this::wasDeleted).toList(),
-                true);
+                deleted.stream().map(this::wasDeleted).toList());
         RestoreRecord.end(stores, request, backup, true, result, notes);
         return result;
     }
@@ -187,9 +186,7 @@ final class CheckpointRestore implements Restorer {
             }
             throw Problem.of(response);
         }
-        JsonValue staged = JsonValue.of(response);
-        seedRevision =
-                staged.has("revision") ? OptionalLong.of(staged.path("revision").asLong()) : OptionalLong.empty();
+        seedRevision = OptionalLong.of(JsonValue.of(response).path("revision").asLong());
         progress.add(backup.allKeys(), 0);
         return true;
     }
@@ -227,8 +224,7 @@ final class CheckpointRestore implements Restorer {
         KeyspaceRows rows = rows(name);
         KeyspaceRows.Count found;
         try {
-            found = rows.count(done -> progress.show("checking", done, saved))
-                    .orElseThrow(() -> new IOException("the leader cannot count the keyspace " + name));
+            found = rows.count(done -> progress.show("checking", done, saved));
         } catch (KeyspaceRows.DeletedException gone) {
             return;
         }

@@ -128,7 +128,6 @@ final class ClusterWriter {
                 lastingKeys += item.ttlMs() == 0 ? 1 : 0;
                 keys.add(item);
             }
-            case BY_ROWS -> keysInRows++;
             case LOOKED_UP -> keys.lookUp(item);
             case LEFT_OUT -> leftOut++;
         }

@@ -16,7 +16,7 @@ import dev.ashlar.client.http.Problem;
 
 /**
  * Closes the keys of {@code /v1/kv} to clients while a restore writes them. They stay closed until {@link #open}, also when the
- * restore is interrupted. A cluster before data format 4 cannot close its keys.
+ * restore is interrupted. A shard that an unfinished restore holds in data format 3 refuses both steps with 409.
  */
 final class KeyGate {
     /**
@@ -33,29 +33,32 @@ final class KeyGate {
     /**
      * Closes the keys.
      *
-     * @return the revision of shard 0, or 0 from a store before 0.4.0; empty if the cluster cannot close its keys
+     * @param resumes whether the restore may have begun in data format 3
+     * @return the revision of shard 0; empty if the cluster cannot close its keys
      */
-    static OptionalLong close(ApiClient stores) throws InterruptedException {
+    static OptionalLong close(ApiClient stores, boolean resumes) throws InterruptedException {
         Answer response = send(stores, "PUT");
-        return response.ok()
-                ? OptionalLong.of(JsonValue.of(response).path("revision").asLong())
-                : OptionalLong.empty();
+        if (response.ok()) {
+            return OptionalLong.of(JsonValue.of(response).path("revision").asLong());
+        }
+        if (!resumes) {
+            throw Problem.of(response);
+        }
+        return OptionalLong.empty();
     }
 
     /**
-     * The closed keys that {@code /v1/kv} has written, without those that only a row has restored. Empty if they are too many,
-     * or the cluster does not list them.
+     * The closed keys that {@code /v1/kv} has written, without those that only a row has restored. Empty if they are too many.
      */
     static Optional<Set<String>> list(ApiClient stores) throws InterruptedException {
         Set<String> keys = new HashSet<>();
         String cursor = "";
         do {
-            Answer response = stores.send(
-                    Call.get("/v1/kv" + PASS + "&keys_only=true&limit=1000&cursor=" + Paths.encoded(cursor)));
-            if (!response.ok() || keys.size() >= LISTED_KEYS_MAX) {
+            if (keys.size() >= LISTED_KEYS_MAX) {
                 return Optional.empty();
             }
-            JsonValue page = JsonValue.of(response);
+            JsonValue page = JsonValue.of(stores.ask(
+                    Call.get("/v1/kv" + PASS + "&keys_only=true&limit=1000&cursor=" + Paths.encoded(cursor))));
             page.path("items").forEach(item -> keys.add(item.path("key").asText()));
             cursor = page.path("cursor").asText();
         } while (!cursor.isEmpty());
@@ -72,9 +75,7 @@ final class KeyGate {
 
     /** Reads a key, also while the keys are closed. */
     static Answer read(ApiClient stores, String path) throws InterruptedException {
-        Answer response = stores.send(Call.get(path + PASS));
-        // Release 0.1.0 refuses the parameter, and never closes its keys.
-        return response.status() == 400 ? stores.send(Call.get(path)) : response;
+        return stores.send(Call.get(path + PASS));
     }
 
     /** Whether a restore has closed the keys, and has not opened them again. */
@@ -97,10 +98,9 @@ final class KeyGate {
         return refused.status() == 403 && String.valueOf(refused.getMessage()).contains("etcd's users");
     }
 
-    /** Release 0.1.0 does not know the route, and a cluster that is not finalized refuses it. */
     private static Answer send(ApiClient stores, String method) throws InterruptedException {
         Answer response = stores.send(new Call(method, "/v1/restore", Map.of(), Optional.empty()));
-        if (!response.ok() && response.status() != 404 && response.status() != 409) {
+        if (!response.ok() && response.status() != 409) {
             throw Problem.of(response);
         }
         return response;

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.function.LongConsumer;
 
 import dev.ashlar.backup.file.EtcdRow;
@@ -21,10 +20,7 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Problem;
 import dev.ashlar.common.backup.KeyOutcome;
 
-/**
- * Client of {@code /v1/keyspaces/{name}/rows}. Every request may be sent twice. An older store refuses a parameter that it
- * does not know with 400, which is how each addition is negotiated. Thread-safe.
- */
+/** Client of {@code /v1/keyspaces/{name}/rows}. Every request may be sent twice. Thread-safe. */
 final class KeyspaceRows {
     /** The keyspace no longer exists. Another one may have its name. */
     static final class DeletedException extends RuntimeException {
@@ -43,7 +39,7 @@ final class KeyspaceRows {
 
     private final ApiClient stores;
     private final String name;
-    private volatile OptionalInt number;
+    private final OptionalInt number;
 
     /** @param number binds the requests to one keyspace, since a number is never used again */
     KeyspaceRows(ApiClient stores, String name, OptionalInt number) {
@@ -53,7 +49,7 @@ final class KeyspaceRows {
     }
 
     static OptionalInt numberIn(JsonValue keyspace) {
-        return keyspace.has("number") ? OptionalInt.of(keyspace.path("number").asInt()) : OptionalInt.empty();
+        return OptionalInt.of(keyspace.path("number").asInt());
     }
 
     String name() {
@@ -81,15 +77,12 @@ final class KeyspaceRows {
         succeeded(send(restoreId, rows, Optional.empty()));
     }
 
-    /** Counts the keys, page by page. Empty if the store or the leader is older than 0.5.0. */
-    Optional<Count> count(LongConsumer counted) throws InterruptedException {
+    /** Counts the keys, page by page. */
+    Count count(LongConsumer counted) throws InterruptedException {
         Count sum = new Count(0, 0, "");
         List<byte[]> after = List.of();
         while (true) {
             Answer response = send(RestoreId.NONE + "&count=true", after, Optional.empty());
-            if (response.status() == 400) {
-                return Optional.empty();
-            }
             JsonValue page = JsonValue.of(succeeded(response));
             sum = new Count(
                     sum.keys + page.path("keys").asLong(),
@@ -97,24 +90,22 @@ final class KeyspaceRows {
                     page.path("backup").asText());
             counted.accept(sum.keys);
             if (page.path("last_key").asText().isEmpty()) {
-                return Optional.of(sum);
+                return sum;
             }
             after = List.of(EtcdRow.ofKey(
                     Base64.getDecoder().decode(page.path("last_key").asText())));
         }
     }
 
-    /**
-     * The ID of the keyspace's last restore. Empty without one, and from a cluster before 0.6.0 or not yet finalized.
-     */
+    /** The ID of the keyspace's last restore. Empty if the keyspace is missing, or was never restored. */
     String restoreId() throws InterruptedException {
         Answer response = send(RestoreId.NONE + "&count=true", List.of(), Optional.empty());
-        return Set.of(400, 404, 409).contains(response.status())
+        return response.status() == 404
                 ? ""
                 : JsonValue.of(succeeded(response)).path("backup").asText();
     }
 
-    /** Asks which keys exist. Empty if the store is older than 0.5.0, or the login does not suffice. */
+    /** Asks which keys exist. Empty if the login does not suffice. */
     Optional<List<KeyOutcome>> lookUp(List<byte[]> rows, Optional<String> login)
             throws IOException, InterruptedException {
         List<byte[]> names = new ArrayList<>();
@@ -122,19 +113,12 @@ final class KeyspaceRows {
             names.add(EtcdRow.ofKey(new EtcdRow(row).key()));
         }
         Answer response = send(RestoreId.NONE + "&missing=true&check=true", names, login);
-        return response.status() == 400 || response.status() == 403
-                ? Optional.empty()
-                : Optional.of(outcomes(response));
+        return response.status() == 403 ? Optional.empty() : Optional.of(outcomes(response));
     }
 
     /** Creates the keys that the keyspace lacks, while it serves its clients. */
     List<KeyOutcome> createMissing(List<byte[]> rows, Optional<String> login) throws InterruptedException {
-        Answer response = send(RestoreId.NONE + "&missing=true", rows, login);
-        if (response.status() == 400) {
-            throw new RefusedException(
-                    Problem.of(response).getMessage() + " The restore of a prefix needs stores of 0.4.0 or later.");
-        }
-        return outcomes(response);
+        return outcomes(send(RestoreId.NONE + "&missing=true", rows, login));
     }
 
     private List<KeyOutcome> outcomes(Answer response) {
@@ -152,8 +136,7 @@ final class KeyspaceRows {
     }
 
     private Answer sendFirst(String query, boolean endsLeases) throws InterruptedException {
-        Answer response = send(query + (endsLeases ? "&end_leases=true" : ""), List.of(), Optional.empty());
-        return endsLeases && response.status() == 400 ? sendFirst(query, false) : response;
+        return send(query + (endsLeases ? "&end_leases=true" : ""), List.of(), Optional.empty());
     }
 
     private Answer send(String query, List<byte[]> rows, Optional<String> login) throws InterruptedException {
@@ -163,18 +146,9 @@ final class KeyspaceRows {
         Map<String, String> headers = new HashMap<>(Map.of("Content-Type", "application/octet-stream"));
         login.ifPresent(user -> headers.put(
                 KeyOutcome.USER_HEADER, Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8))));
-        OptionalInt bound = number;
         String path = "/v1/keyspaces/" + name + "/rows?backup=" + query
-                + (bound.isPresent() ? "&number=" + bound.getAsInt() : "");
-        Answer response = stores.send(
+                + (number.isPresent() ? "&number=" + number.getAsInt() : "");
+        return stores.send(
                 new Call("POST", path, headers, rows.isEmpty() ? Optional.empty() : Optional.of(body.array())));
-        if (bound.isPresent()
-                && response.status() == 400
-                && Problem.of(response).getMessage().contains("'number'")) {
-            // During an upgrade, one address may lead to stores of both releases.
-            number = OptionalInt.empty();
-            return send(query, rows, login);
-        }
-        return response;
     }
 }

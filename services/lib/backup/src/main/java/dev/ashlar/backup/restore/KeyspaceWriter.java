@@ -3,8 +3,6 @@ package dev.ashlar.backup.restore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 
 import dev.ashlar.backup.file.Progress;
 
@@ -45,18 +43,9 @@ final class KeyspaceWriter {
         lastingKeys = count;
     }
 
-    long expectedKeys() {
-        return keys;
-    }
-
-    /** The cluster's number of keys; empty if the stores cannot count. Fails if keys are missing. */
-    OptionalLong count(Request request, Progress progress) throws IOException, InterruptedException {
-        Optional<KeyspaceRows.Count> counted =
-                keyspace.count(done -> progress.show("checking", done, Math.max(keys, lastingKeys)));
-        if (counted.isEmpty()) {
-            return OptionalLong.empty();
-        }
-        KeyspaceRows.Count count = counted.get();
+    /** The cluster's number of keys. Fails if keys are missing. */
+    long count(Request request, Progress progress) throws IOException, InterruptedException {
+        KeyspaceRows.Count count = keyspace.count(done -> progress.show("checking", done, Math.max(keys, lastingKeys)));
         long missing = Math.max(keys - count.keys(), lastingKeys - (count.keys() - count.expiring()));
         if (missing > 0) {
             String what = "the keyspace " + keyspace.name() + " lacks " + missing
@@ -66,7 +55,7 @@ final class KeyspaceWriter {
             }
             throw new RefusedException(what + "Send them again with " + request.resumeCommand() + ".");
         }
-        return OptionalLong.of(count.keys());
+        return count.keys();
     }
 
     /** Starts the leases, and opens the keyspace to clients. The store ignores keys that arrive later. */

@@ -1,7 +1,6 @@
 package dev.ashlar.backup.restore;
 
 import java.util.List;
-import java.util.Optional;
 
 /** What a restore will do, or why it does nothing. */
 sealed interface Plan<S extends Step> {
@@ -10,9 +9,9 @@ sealed interface Plan<S extends Step> {
     /**
      * A refusal that may pass.
      *
-     * @param briefCause a cause that ends by itself; empty if it may need an operator
+     * @param cause the reason in brief, for the note that the restore waits
      */
-    record Wait<S extends Step>(String why, Optional<String> briefCause) implements Plan<S> {}
+    record Wait<S extends Step>(String why, String cause) implements Plan<S> {}
 
     /**
      * @param notes what the user should know about a restore that succeeds

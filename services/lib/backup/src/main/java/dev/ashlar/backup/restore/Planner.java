@@ -38,8 +38,13 @@ final class Planner {
 
     static Plan<Step.Logical> plan(Contents backup, Request request, Target target) {
         if (target.shards() == 0) {
-            return new Plan.Wait<>(
-                    "the cluster has no shards yet; nothing was changed", Optional.of("the cluster is forming"));
+            return new Plan.Wait<>("the cluster has no shards yet; nothing was changed", "the cluster is forming");
+        }
+        // Only the end of an unfinished restore lets such a cluster migrate.
+        if (target.hasOldFormat()
+                && target.keyspaces().values().stream().noneMatch(each -> each.state() == State.UNFINISHED)) {
+            String cause = "the cluster has not migrated to data format 4 yet";
+            return new Plan.Wait<>(cause + UNCHANGED + request.commands().of("status") + " shows why.", cause);
         }
         return new Planner(backup, request, target, false).plan();
     }
@@ -69,15 +74,13 @@ final class Planner {
         List<String> names = request.keyspaces(backup, closesDefault);
         boolean isUnfinished = target.isClosed() || is(DEFAULT, State.UNFINISHED);
         // A Job resumes only what its mark calls begun.
-        boolean isInterrupted = isUnfinished
-                || (request.resumes() && (request.isJob() || names.stream().anyMatch(name -> is(name, State.BEGUN))));
+        boolean isInterrupted = isUnfinished || (request.resumes() && request.isJob());
         return migration()
                 .or(() -> otherRestore(names, isInterrupted))
                 .or(() -> endOfOtherRestore(names))
                 .or(this::wrongShards)
                 .or(() -> request.resumes() && !isUnfinished ? finished(names) : Optional.empty())
                 .or(() -> request.resumes() && isInterrupted ? Optional.empty() : notEmpty(names))
-                .or(() -> backup.keyspaces().isEmpty() ? Optional.empty() : notReady(names))
                 .orElseGet(() -> clusterSteps(names, isInterrupted));
     }
 
@@ -194,7 +197,7 @@ final class Planner {
                     + ", and a deleted keyspace with --only-keyspace.");
         }
         return names.stream()
-                .filter(name -> !backup.keyspaces().isEmpty() && !is(name, State.NOT_READY) && !takesBackup(name))
+                .filter(name -> !backup.keyspaces().isEmpty() && !takesBackup(name))
                 .findFirst()
                 .map(name -> new Plan.Refusal<>(notAccepted(name)));
     }
@@ -244,10 +247,8 @@ final class Planner {
         boolean canBeEmptied = keyspace(name).hasOnlyLeases() && request.only().isEmpty();
         return switch (keyspace(name).state()) {
             case MISSING, UNFINISHED, EMPTY -> true;
-            case BEGUN -> request.resumes();
             case FINISHED -> canBeEmptied && !request.resumes();
             case IN_USE -> canBeEmptied;
-            case NOT_READY -> false;
         };
     }
 
@@ -288,10 +289,7 @@ final class Planner {
         if (separates()) {
             return Step.Leased.LEFT_OUT;
         }
-        if (!writesDefault) {
-            return Step.Leased.LOOKED_UP;
-        }
-        return is(DEFAULT, State.BEGUN) ? Step.Leased.BY_ROWS : Step.Leased.WRITTEN;
+        return writesDefault ? Step.Leased.WRITTEN : Step.Leased.LOOKED_UP;
     }
 
     /** Whether keys that both APIs shared become separate ones. */
@@ -314,8 +312,7 @@ final class Planner {
         if (separates() && only.source().equals(DEFAULT) && name.equals(DEFAULT)) {
             notes.add("with several shards each API has its own keys, so /v1/kv gets none of these");
         }
-        return notReady(List.of(name))
-                .orElseGet(() -> only.prefix().isPresent() ? prefix(only) : wholeKeyspace(only.source(), name));
+        return only.prefix().isPresent() ? prefix(only) : wholeKeyspace(only.source(), name);
     }
 
     /**
@@ -331,7 +328,7 @@ final class Planner {
     }
 
     private Plan<Step.Logical> wholeKeyspace(String source, String name) {
-        if (is(name, State.MISSING) || is(name, State.EMPTY) || (is(name, State.BEGUN) && request.resumes())) {
+        if (is(name, State.MISSING) || is(name, State.EMPTY)) {
             setLimits(name, limitsOf(backup, source));
             checkDisks(backup.rowBytes(source), 0);
             return write(source, name, request.id(backup));
@@ -388,7 +385,7 @@ final class Planner {
 
     /** A keyspace in which the restore has begun got its limits before, and the operator may have changed them since. */
     private void setLimits(String name, BackupItem limits) {
-        if (!is(name, State.UNFINISHED) && !is(name, State.BEGUN)) {
+        if (!is(name, State.UNFINISHED)) {
             steps.add(new Step.SetLimits(
                     name, is(name, State.MISSING), limits.keyspaceQuotaBytes(), limits.keyspaceRequestsPerS()));
         }
@@ -453,16 +450,7 @@ final class Planner {
                 + commands.of("keyspace", "compact", name) + ", or raise the quota with "
                 + commands.of("keyspace", "create", name, "--quota", quotaMib + "MiB") + ". Then repeat the restore.";
         return Optional.of(
-                listed.isCleaning()
-                        ? new Plan.Wait<>(why, Optional.of("a compaction is freeing space"))
-                        : new Plan.Refusal<>(why));
-    }
-
-    private Optional<Plan<Step.Logical>> notReady(List<String> names) {
-        return names.stream()
-                .filter(name -> is(name, State.NOT_READY))
-                .findFirst()
-                .map(name -> new Plan.Wait<>(notAccepted(name), Optional.empty()));
+                listed.isCleaning() ? new Plan.Wait<>(why, "a compaction is freeing space") : new Plan.Refusal<>(why));
     }
 
     private Plan<Step.Logical> unfinished(String name) {

@@ -62,10 +62,9 @@ final class PrefixWriter {
                     + ". --with-leased restores the missing ones");
         }
         // A batch names its keyspace without the number.
-        if (step.number().isPresent() && keyspace.check(RestoreId.NONE, false).status() == 404) {
+        if (keyspace.check(RestoreId.NONE, false).status() == 404) {
             throw new KeyspaceRows.DeletedException(keyspace.name());
         }
-        tally.isVerified = step.number().isPresent();
     }
 
     private boolean takesHttp(String scope) throws InterruptedException {

@@ -37,10 +37,6 @@ import dev.ashlar.common.error.ErrorCode;
  * <p>A failed request is an {@code AshlarException}. An object runs one plan, on one thread.
  */
 public final class Restore implements Restorer {
-    /** The note for a result that is not {@link Result#isVerified}. */
-    public static final String UNVERIFIED =
-            "the figures are unverified, since stores before 0.5.0 cannot confirm a restore";
-
     /** More revisions than locks and expiries take between two requests. */
     private static final long REVISIONS_AHEAD = 10_000;
 
@@ -55,9 +51,8 @@ public final class Restore implements Restorer {
      * @param present such keys that the cluster had
      * @param etcdKeys keys of the keyspaces that were restored
      * @param conflicts what was not restored, and why
-     * @param isVerified whether the cluster has confirmed all figures
      */
-    public record Result(long created, long present, long etcdKeys, List<String> conflicts, boolean isVerified) {}
+    public record Result(long created, long present, long etcdKeys, List<String> conflicts) {}
 
     private final ApiClient stores;
     private final Path file;
@@ -70,12 +65,11 @@ public final class Restore implements Restorer {
     private final Map<String, OptionalInt> numbers = new HashMap<>();
 
     private final Map<String, KeyspaceWriter> closed = new HashMap<>();
-    /** Revision of shard 0 when its keys were closed; 0 from a store before 0.4.0. */
-    private long closedAt;
+    /** Revision of shard 0 when its keys were closed. */
+    private OptionalLong closedAt = OptionalLong.empty();
 
     private boolean hasWrittenKv;
     private boolean hasBegun;
-    private boolean isResumable = true;
     private boolean isSeeded;
     private boolean hasOpenedKeys;
 
@@ -167,10 +161,7 @@ public final class Restore implements Restorer {
         Plan<S> plan() throws IOException, InterruptedException;
     }
 
-    /**
-     * Plans until there are steps. A Job also waits for a new cluster, which accepts keyspaces once it has finalized
-     * itself.
-     */
+    /** Plans until there are steps. */
     static <S extends Step> Plan.Steps<S> awaitPlan(
             Planning<S> planning, Request request, Settings settings, Consumer<String> notes)
             throws IOException, InterruptedException {
@@ -184,14 +175,13 @@ public final class Restore implements Restorer {
                 }
                 case Plan.Refusal(String why) -> throw new RefusedException(why);
                 case Plan.Wait<S> wait -> {
-                    boolean isLate = System.nanoTime() - deadlineNanos >= 0;
-                    if (!request.isJob() && (isLate || wait.briefCause().isEmpty())) {
+                    if (System.nanoTime() - deadlineNanos >= 0) {
+                        if (request.isJob()) {
+                            throw new IOException(wait.why());
+                        }
                         throw new RefusedException(wait.why());
                     }
-                    if (isLate) {
-                        throw new IOException(wait.why());
-                    }
-                    String cause = wait.briefCause().orElse(wait.why());
+                    String cause = wait.cause();
                     if (!cause.equals(noted)) {
                         notes.accept("waiting, since " + cause);
                         noted = cause;
@@ -207,11 +197,6 @@ public final class Restore implements Restorer {
         SeedStatus status = SeedStatus.of(stores);
         EmptySeed seed = EmptySeedPlanner.seed(backup, request, status.shards());
         Answer response = seeding.send(status.store(), seed);
-        if (response.status() == 400 && status.freeBytes().isEmpty()) {
-            tally.notes.accept(
-                    "stores before 0.7.0 cannot form closed, so clients may see an empty cluster for a moment");
-            return awaitPlan(this::formOpen, request, settings, tally.notes);
-        }
         if (!response.ok()) {
             throw Problem.of(response);
         }
@@ -230,17 +215,6 @@ public final class Restore implements Restorer {
             return isOfOneKeyspace(status.shards()) ? EmptySeedPlanner.openingTheRest(plan, seed) : plan;
         };
         return awaitPlan(filling, request, settings, tally.notes);
-    }
-
-    /** Repeats the request while the cluster waits, since the store that got it may be lost. */
-    private Plan<Step.Logical> formOpen() throws IOException, InterruptedException {
-        Plan<Step.Logical> plan = planOnce();
-        if (!(plan instanceof Plan.Steps<Step.Logical> steps && steps.steps().contains(new Step.FormClosed()))) {
-            return plan;
-        }
-        // The next plan shows whether the request had an effect.
-        var unused = stores.send(new Call("DELETE", SeedStatus.PATH, Map.of(), Optional.empty()));
-        return new Plan.Wait<>("the cluster has no shards yet", Optional.of("the cluster is forming"));
     }
 
     private void awaitReplicas(Progress progress, Seeding.Condition more) throws InterruptedException {
@@ -267,11 +241,6 @@ public final class Restore implements Restorer {
     @Override
     public boolean hasBegun() {
         return hasBegun;
-    }
-
-    @Override
-    public boolean isResumable() {
-        return isResumable;
     }
 
     private void runSteps(Plan.Steps<Step.Logical> plan, Progress progress) throws IOException, InterruptedException {
@@ -325,7 +294,7 @@ public final class Restore implements Restorer {
         closed.put(step.keyspace(), new KeyspaceWriter(rows, step.restoreId()));
     }
 
-    /** ETags and fencing tokens of the lost cluster must not repeat. A cluster that is not finalized cannot do that. */
+    /** ETags and fencing tokens of the lost cluster must not repeat. */
     private void raiseRevisions(boolean isRepeated) throws InterruptedException {
         Answer response = raise(backup.restoredAbove());
         // A shard with a long history cannot jump again, but it confirms a revision that it has passed.
@@ -341,21 +310,15 @@ public final class Restore implements Restorer {
 
     private Answer raise(long revision) throws InterruptedException {
         Answer response = stores.send(new Call("POST", "/v1/revision?above=" + revision, Map.of(), Optional.empty()));
-        if (response.status() == 429 || response.status() >= 500) {
+        if (response.status() == 404 || response.status() == 429 || response.status() >= 500) {
             throw Problem.of(response);
         }
         return response;
     }
 
     private void closeKeys() throws InterruptedException {
-        OptionalLong revision = KeyGate.close(stores);
+        closedAt = KeyGate.close(stores, request.resumes());
         hasBegun = true;
-        closedAt = revision.orElse(0);
-        if (revision.isEmpty()) {
-            isResumable = !closed.isEmpty();
-            tally.notes.accept(
-                    "the cluster does not have data format 4, so clients of /v1/kv see the keys as they arrive");
-        }
     }
 
     private void writeAll(Step.WriteAll step, Progress progress) throws IOException, InterruptedException {
@@ -373,8 +336,8 @@ public final class Restore implements Restorer {
      * of the revision ends its watch. Returns false if the shard cannot jump.
      */
     private boolean endWatches() throws InterruptedException {
-        return closedAt > 0
-                && raise(Math.max(backup.restoredAbove(), closedAt + REVISIONS_AHEAD))
+        return closedAt.isPresent()
+                && raise(Math.max(backup.restoredAbove(), closedAt.getAsLong() + REVISIONS_AHEAD))
                         .ok();
     }
 
@@ -414,11 +377,9 @@ public final class Restore implements Restorer {
     }
 
     private void count(String name, Progress progress) throws IOException, InterruptedException {
-        KeyspaceWriter keyspace = closed.get(name);
-        OptionalLong counted = keyspace.count(request, progress);
-        tally.isVerified &= counted.isPresent();
+        long counted = closed.get(name).count(request, progress);
         // Keys that only /v1/kv has written are in the other figures, although default has them too.
         long savedMax = hasWrittenKv && name.equals(Contents.DEFAULT) ? backup.keysOfDefault() : Long.MAX_VALUE;
-        tally.etcdKeys += Math.min(savedMax, counted.orElse(keyspace.expectedKeys()));
+        tally.etcdKeys += Math.min(savedMax, counted);
     }
 }

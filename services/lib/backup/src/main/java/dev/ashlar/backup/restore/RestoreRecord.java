@@ -34,7 +34,7 @@ public record RestoreRecord(String mark, boolean isClosed, boolean hasRestoreId)
 
     public static RestoreRecord of(ApiClient stores) throws InterruptedException {
         String mark = read(stores);
-        boolean isClosed = KeyGate.isClosed(stores);
+        boolean isClosed = !Survey.hasOldFormat(stores) && KeyGate.isClosed(stores);
         return new RestoreRecord(
                 mark, isClosed, isClosed && Survey.closedKeyspaces(stores).contains(Contents.DEFAULT));
     }

@@ -58,9 +58,4 @@ public sealed interface Restorer permits Restore, CheckpointRestore {
      * unfinished restore may be another one.
      */
     boolean hasBegun();
-
-    /** False if the restore has begun in a cluster that keeps no record of it, and so would refuse {@code --resume}. */
-    default boolean isResumable() {
-        return true;
-    }
 }

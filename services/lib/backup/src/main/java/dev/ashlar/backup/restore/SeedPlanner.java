@@ -94,6 +94,6 @@ final class SeedPlanner {
     }
 
     private static Plan<Step.OfCheckpoint> later(String cause) {
-        return new Plan.Wait<>(cause + "; nothing was changed", Optional.of(cause));
+        return new Plan.Wait<>(cause + "; nothing was changed", cause);
     }
 }

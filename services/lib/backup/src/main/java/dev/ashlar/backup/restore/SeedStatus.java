@@ -3,22 +3,20 @@ package dev.ashlar.backup.restore;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
-import dev.ashlar.client.http.Problem;
 import dev.ashlar.common.cluster.SeedState;
 
 /**
  * The response of {@code GET /v1/seed}.
  *
- * @param state {@link SeedState#UNKNOWN} from a store before 0.6.0
- * @param replicas the number of voters that each shard should have; 0 from a cluster before 0.7.0
- * @param freeBytes room for a seed on the store; empty unless it waits for one, and from a store before 0.7.0
+ * @param state {@link SeedState#UNKNOWN} until a coordinator has reported to a store with shards
+ * @param replicas the number of voters that each shard should have; 0 until a coordinator has reported it
+ * @param freeBytes room for a seed on the store; empty unless it waits for one
  * @param store the store that has responded
  */
 public record SeedStatus(SeedState state, int shards, int replicas, OptionalLong freeBytes, URI store) {
@@ -28,13 +26,7 @@ public record SeedStatus(SeedState state, int shards, int replicas, OptionalLong
     static final String PATH = "/v1/seed";
 
     public static SeedStatus of(ApiClient stores) throws InterruptedException {
-        Answer response = stores.send(Call.get(PATH));
-        if (response.status() == 404) {
-            return new SeedStatus(SeedState.UNKNOWN, 0, 0, OptionalLong.empty(), response.from());
-        }
-        if (!response.ok()) {
-            throw Problem.of(response);
-        }
+        Answer response = stores.ask(Call.get(PATH));
         JsonValue status = JsonValue.of(response);
         return new SeedStatus(
                 SeedState.of(status.path("state").asText()),
@@ -56,6 +48,6 @@ public record SeedStatus(SeedState state, int shards, int replicas, OptionalLong
     /** The plan for a cluster that is {@link SeedState#FORMING}. */
     static <S extends Step> Plan<S> awaitForming(ApiClient stores) throws InterruptedException {
         String cause = forming(JsonValue.of(stores.ask(Call.get("/v1/cluster"))));
-        return new Plan.Wait<>(cause + "; nothing was changed", Optional.of(cause));
+        return new Plan.Wait<>(cause + "; nothing was changed", cause);
     }
 }

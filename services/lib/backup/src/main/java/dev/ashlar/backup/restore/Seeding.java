@@ -66,7 +66,7 @@ final class Seeding {
         }
     }
 
-    /** Sends an empty seed, as {@link #send(URI, InputStream)} does. A store before 0.7.0 responds with 400. */
+    /** Sends an empty seed, as {@link #send(URI, InputStream)} does. */
     Answer send(URI store, EmptySeed seed) throws InterruptedException {
         List<Map<String, Object>> keyspaces = seed.keyspaces().stream()
                 .map(each -> JsonValue.object(
@@ -122,10 +122,7 @@ final class Seeding {
                         why + ". " + request.commands().of("status") + " shows whether that restore has ended.");
     }
 
-    /**
-     * Waits until a majority of each shard's intended replicas are voters, or all of them in a cluster before 0.7.0, and
-     * then until a condition holds.
-     */
+    /** Waits until a majority of each shard's intended replicas are voters, and then until a condition holds. */
     void awaitMajority(Progress progress, Condition more) throws InterruptedException {
         long progressNanos = System.nanoTime();
         long lastEvidence = -1;

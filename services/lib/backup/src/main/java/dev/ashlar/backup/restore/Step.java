@@ -16,8 +16,6 @@ public sealed interface Step {
     /** What happens in {@code /v1/kv} to a shared key with a lease. Without its row the key would never expire. */
     enum Leased {
         WRITTEN,
-        /** Only their rows are sent, which the stores ignore if the restore has ended. */
-        BY_ROWS,
         /** Those that exist are counted, and the others are left out. */
         LOOKED_UP,
         LEFT_OUT

@@ -31,9 +31,9 @@ import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
 import dev.ashlar.common.backup.CheckpointFile;
 
-/** Reads the {@link Target} of a restore from stores of any release. It changes nothing. */
+/** Reads the {@link Target} of a restore. It changes nothing. */
 final class Survey {
-    /** Stores refuse a keyspace that is in use with the code of a cluster that is not finalized, and these words. */
+    /** Stores refuse a keyspace that is in use with 409 and these words. */
     private static final String IN_USE = "has other data";
     /** From data format 4 on, that refusal has these words if the data is that of a restore which has not ended. */
     private static final String UNFINISHED = "unfinished restore";
@@ -60,21 +60,13 @@ final class Survey {
             return new Target(
                     id, 0, List.of(), false, false, Optional.empty(), Map.of(), Optional.empty(), Optional.empty());
         }
-        boolean hasFormat4 = cluster.path("shards")
-                        .iterator()
-                        .next()
-                        .path("data")
-                        .path("format")
-                        .asInt()
-                >= 4;
-        boolean hasOneKeyTable = shards == 1 && hasFormat4;
+        boolean hasOldFormat = hasOldFormat(cluster);
         Optional<Selection> only = request.keyspace(backup, shards);
-        List<String> names =
-                only.map(one -> List.of(one.target())).orElseGet(() -> request.keyspaces(backup, hasOneKeyTable));
+        List<String> names = only.map(one -> List.of(one.target()))
+                .orElseGet(() -> request.keyspaces(backup, shards == 1 && !hasOldFormat));
         // Even if the restore does not write default, that keyspace remembers the restore that formed the cluster.
-        List<String> asked = names.isEmpty() && hasFormat4 ? List.of(Contents.DEFAULT) : names;
         Map<String, Target.Keyspace> keyspaces =
-                asked.isEmpty() && !request.resumes() ? Map.of() : keyspaces(asked, hasFormat4);
+                keyspaces(names.isEmpty() ? List.of(Contents.DEFAULT) : names, format(cluster) >= 4);
         if (only.isPresent()) {
             Optional<Demand> demand =
                     demand(only.get(), keyspaces.get(only.get().target()));
@@ -82,24 +74,41 @@ final class Survey {
                     id,
                     shards,
                     disks(cluster),
-                    hasOneKeyTable,
+                    hasOldFormat,
                     false,
                     Optional.empty(),
                     keyspaces,
                     Optional.empty(),
                     demand);
         }
-        boolean isClosed = KeyGate.isClosed(stores);
+        boolean isClosed = !hasOldFormat && KeyGate.isClosed(stores);
         return new Target(
                 id,
                 shards,
                 disks(cluster),
-                hasOneKeyTable,
+                hasOldFormat,
                 isClosed,
-                isClosed ? Optional.empty() : lastingKey(),
+                isClosed ? Optional.empty() : lastingKey(hasOldFormat),
                 keyspaces,
                 shards == 1 ? collision() : Optional.empty(),
                 Optional.empty());
+    }
+
+    /** Whether shard 0 has yet to migrate to data format 4. Its keys cannot be closed, and only a restore may read them. */
+    static boolean hasOldFormat(ApiClient stores) throws InterruptedException {
+        return hasOldFormat(JsonValue.of(stores.ask(Call.get("/v1/cluster"))));
+    }
+
+    private static boolean hasOldFormat(JsonValue cluster) {
+        return format(cluster) > 0 && format(cluster) < 4;
+    }
+
+    /** The data format of shard 0, or 0 if the view lacks it. */
+    private static int format(JsonValue cluster) {
+        JsonValue shards = cluster.path("shards");
+        return shards.size() == 0
+                ? 0
+                : shards.iterator().next().path("data").path("format").asInt();
     }
 
     /** The target that a new cluster will be once it has formed. */
@@ -120,7 +129,7 @@ final class Survey {
                 "",
                 shards,
                 List.of(),
-                shards == 1,
+                false,
                 false,
                 Optional.empty(),
                 keyspaces,
@@ -149,15 +158,9 @@ final class Survey {
                 .collect(Collectors.toSet());
     }
 
-    /** The keyspaces by their names; none while the cluster is not finalized. */
+    /** The keyspaces by their names. */
     static Map<String, Listed> list(ApiClient stores) throws InterruptedException {
-        Answer response = stores.send(Call.get("/v1/keyspaces"));
-        if (response.status() == 404 || response.status() == 409) {
-            return Map.of();
-        }
-        if (!response.ok()) {
-            throw Problem.of(response);
-        }
+        Answer response = stores.ask(Call.get("/v1/keyspaces"));
         Map<String, Listed> listed = new LinkedHashMap<>();
         for (JsonValue each : JsonValue.of(response).path("keyspaces")) {
             listed.put(
@@ -197,17 +200,16 @@ final class Survey {
         }
         String why = Problem.of(fresh).getMessage();
         if (!why.contains(IN_USE)) {
-            return new Target.Keyspace(State.NOT_READY, RestoreId.NONE, false, why, listed);
+            throw Problem.of(fresh);
         }
         if (why.contains(UNFINISHED) || (!hasFormat4 && listed.state().equals(RESTORING))) {
             return new Target.Keyspace(State.UNFINISHED, restoreId(rows), false, why, listed);
         }
-        State ifSame = hasFormat4 || !listed.state().isEmpty() ? State.FINISHED : State.BEGUN;
         boolean isSame = rows.check(request.id(backup), false).ok()
                 || (request.only().isEmpty()
                         && rows.check(CheckpointFile.restoreId(backup.header()), false)
                                 .ok());
-        State state = isSame ? ifSame : State.IN_USE;
+        State state = isSame ? State.FINISHED : State.IN_USE;
         return new Target.Keyspace(
                 state,
                 origin(rows, asksOrigin && !isSame),
@@ -237,7 +239,7 @@ final class Survey {
                 new KeyspaceRows(stores, only.target(), keyspace.listed().number());
         SavedKeyspace saved = new SavedKeyspace(file, backup, only.source());
         if (only.prefix().isPresent()
-                && !Set.of(State.MISSING, State.UNFINISHED, State.NOT_READY).contains(keyspace.state())) {
+                && !Set.of(State.MISSING, State.UNFINISHED).contains(keyspace.state())) {
             DemandMeter meter = new DemandMeter(
                     rows, only, visitor -> saved.readKeys(only.prefix().get(), visitor));
             return Optional.of(meter.within(keyspace.listed()));
@@ -254,8 +256,9 @@ final class Survey {
                 new DemandMeter(rows, Selection.deletedKeys(only.source(), only.target()), lasting).measure(true));
     }
 
-    private Optional<String> lastingKey() throws InterruptedException {
-        String query = "?keys_only=true";
+    private Optional<String> lastingKey(boolean hasOldFormat) throws InterruptedException {
+        String first = (hasOldFormat ? KeyGate.PASS + "&" : "?") + "keys_only=true";
+        String query = first;
         while (true) {
             JsonValue page = JsonValue.of(stores.ask(Call.get("/v1/kv" + query)));
             for (JsonValue item : page.path("items")) {
@@ -267,8 +270,7 @@ final class Survey {
             if (page.path("cursor").asText().isEmpty()) {
                 return Optional.empty();
             }
-            query = "?keys_only=true&cursor="
-                    + Paths.encoded(page.path("cursor").asText());
+            query = first + "&cursor=" + Paths.encoded(page.path("cursor").asText());
         }
     }
 

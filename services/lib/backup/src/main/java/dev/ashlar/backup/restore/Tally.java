@@ -19,7 +19,6 @@ final class Tally {
     long created;
     long present;
     long etcdKeys;
-    boolean isVerified = true;
     private long lost;
 
     Tally(Consumer<String> notes) {
@@ -48,6 +47,6 @@ final class Tally {
         if (lost > 0) {
             all.add("keys that cannot return, as named above: " + lost);
         }
-        return new Restore.Result(created, present, etcdKeys, List.copyOf(all), isVerified);
+        return new Restore.Result(created, present, etcdKeys, List.copyOf(all));
     }
 }

@@ -9,7 +9,7 @@ import java.util.OptionalInt;
  * The state of the cluster, as far as it matters to one restore.
  *
  * @param disks of the stores that have a replica and report their capacity
- * @param hasOneKeyTable whether the keys of {@code /v1/kv} are those of {@code default}, in data format 4 or later
+ * @param hasOldFormat whether shard 0 has yet to migrate to data format 4, which an unfinished restore prevents
  * @param isClosed whether a restore has closed {@code /v1/kv}
  * @param lastingKey a key of {@code /v1/kv} that does not expire. Others may be registrations of clients that came early
  * @param keyspaces those that the restore would write, and those with an unfinished restore
@@ -20,12 +20,17 @@ record Target(
         String clusterId,
         int shards,
         List<Disk> disks,
-        boolean hasOneKeyTable,
+        boolean hasOldFormat,
         boolean isClosed,
         Optional<String> lastingKey,
         Map<String, Keyspace> keyspaces,
         Optional<String> collision,
         Optional<Demand> demand) {
+    /** Whether the keys of {@code /v1/kv} are those of {@code default}. */
+    boolean hasOneKeyTable() {
+        return shards == 1 && !hasOldFormat;
+    }
+
     record Disk(long freeBytes, int replicas) {}
 
     enum State {
@@ -35,11 +40,7 @@ record Target(
         UNFINISHED,
         /** This restore has ended there, and the stores would ignore its rows. */
         FINISHED,
-        /** This restore has begun there. Stores with data format 3 do not say whether it has ended. */
-        BEGUN,
-        IN_USE,
-        /** A conflict that may pass, as when the cluster is not finalized yet. */
-        NOT_READY
+        IN_USE
     }
 
     /**
@@ -53,8 +54,7 @@ record Target(
     /**
      * An entry of the list of keyspaces.
      *
-     * @param number empty from stores before 0.5.0
-     * @param state empty from stores before 0.3.0
+     * @param number empty if the keyspace is not listed
      * @param isCleaning whether a compaction is still freeing space
      */
     record Listed(OptionalInt number, String state, long bytes, long quotaBytes, int requestsPerS, boolean isCleaning) {

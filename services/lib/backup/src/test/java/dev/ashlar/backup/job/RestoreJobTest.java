@@ -165,7 +165,7 @@ class RestoreJobTest {
 
         assertThat(run(directory)).isZero();
 
-        assertThat(store.writesWhileClosed).containsExactly("batch");
+        assertThat(store.writesWhileClosed).containsExactly("batch", "default: revision");
         assertThat(store.isClosed).isFalse();
     }
 
@@ -191,7 +191,6 @@ class RestoreJobTest {
                         Samples.keyRow("leader", "2", 7),
                         Samples.leaseRow(7, 5),
                         Samples.revisionRow(3)));
-        store.format = 4;
         store.keyspacesRestored.add("default");
         keys.putAll(Map.of(Contents.RESTORE_MARK, "begun leased.backup", "leader", "2"));
 
@@ -203,7 +202,6 @@ class RestoreJobTest {
     /** Regression: the Job closed the keys of a cluster that served, and brought the deleted key back. */
     @Test
     void aStaleMarkWithoutAKeyspaceRevivesNothing() {
-        store.format = 4;
         store.shards = 3;
         keys.putAll(Map.of(Contents.RESTORE_MARK, "begun ashlar-2.backup", STRANGE, "2"));
 
@@ -283,11 +281,11 @@ class RestoreJobTest {
     }
 
     @Test
-    void keyspacesWaitUntilTheClusterIsFinalized() throws IOException {
+    void aJobWaitsUntilTheClusterHasMigrated() throws IOException {
         Files.write(
                 directory.resolve("ashlar-4.backup"),
                 Samples.backup(8, Samples.keyRow("a", "1", 0), Samples.revisionRow(2)));
-        store.notFinalized.set(1);
+        store.migrating.set(2);
 
         assertThat(run(directory)).isZero();
 

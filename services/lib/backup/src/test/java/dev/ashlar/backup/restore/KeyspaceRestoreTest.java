@@ -70,7 +70,7 @@ class KeyspaceRestoreTest {
     void aPrefixInDefaultGetsTtlsAndContentTypes() throws Exception {
         Restore.Result result = restoreAs("default", Optional.of(""));
 
-        assertThat(result).isEqualTo(new Restore.Result(3, 0, 0, List.of(), false));
+        assertThat(result).isEqualTo(new Restore.Result(3, 0, 0, List.of()));
         assertThat(cluster.forms)
                 .isEqualTo(Map.of(
                         "config", "text/plain for ever",

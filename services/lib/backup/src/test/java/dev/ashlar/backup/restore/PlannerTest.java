@@ -62,7 +62,7 @@ class PlannerTest {
         resume             | keys d=FINISHED a=FINISHED   | look
         resume             | d=FINISHED a=FINISHED leases | look
         resume             | keys d=FINISHED a=IN_USE     | look conflict
-        resume             | keys d=BEGUN a=BEGUN         | [d [a raise [kv write #d #a a] d] kv]
+        resume             | keys d=@all a=@all format3   | [d [a raise [kv write #d #a a] d] kv]
         only=d             | a=@x                         | [d raise [kv write #d d] kv]
         only=d             | shards=3                     | +d [d d>d #d d]
         only=a             | keys b=@x                    | +a [a a>a #a a]
@@ -76,7 +76,7 @@ class PlannerTest {
         job only=a resume  | keys a=@a                    | [a a>a #a a]
         job only=a resume  | keys a=FINISHED needs=1      | ''
         only=a prefix      | a=IN_USE needs=40            | prefix
-        only=a prefix      | a=IN_USE needs=41 old        | prefix
+        only=a prefix      | a=IN_USE needs=41 login      | prefix
         """)
     void steps(String request, String cluster, String expected) {
         Plan.Steps<Step.Logical> plan = (Plan.Steps<Step.Logical>) plan(request, cluster);
@@ -99,7 +99,7 @@ class PlannerTest {
         -             | a=FINISHED                 | Refusal | does not accept
         -             | shards=3                   | Refusal | `ashlar restore F --separate-apis`
         -             | shards=0                   | Wait    | no shards
-        job           | d=NOT_READY                | Wait    | does not accept
+        job           | format3                    | Wait    | has not migrated
         resume        | keys a=@a                  | Refusal | `ashlar restore F --only-keyspace a --resume`
         resume        | keys b=@a                  | Refusal | `ashlar restore F --only-keyspace a --as b --resume`
         resume        | keys a=@x                  | Refusal | `ashlar restore FILE --only-keyspace a --resume`
@@ -142,7 +142,7 @@ class PlannerTest {
         "-, small, a disk may fill up",
         "only=a, small, a disk may fill up",
         "only=a prefix, a=IN_USE needs=40 small, a disk may fill up",
-        "only=a prefix, a=IN_USE needs=41 old, the room is unverified"
+        "only=a prefix, a=IN_USE needs=41 login, the room is unverified"
     })
     void doubtfulRoomIsNoted(String request, String cluster, String words) {
         assertThat(((Plan.Steps<Step.Logical>) plan(request, cluster)).notes())
@@ -218,13 +218,13 @@ class PlannerTest {
                 shards,
                 List.of(new Target.Disk(
                         facts.containsKey("small") ? 1 : Long.parseLong(facts.getOrDefault("free", "1000")), shards)),
-                shards == 1,
+                facts.containsKey("format3"),
                 facts.containsKey("closed"),
                 Optional.ofNullable(facts.get("keys")),
                 keyspaces,
                 Optional.empty(),
                 Optional.ofNullable(facts.get("needs"))
-                        .map(bytes -> new Target.Demand(1, Long.parseLong(bytes), !facts.containsKey("old"))));
+                        .map(bytes -> new Target.Demand(1, Long.parseLong(bytes), !facts.containsKey("login"))));
     }
 
     private static Map<String, String> facts(String cell) {

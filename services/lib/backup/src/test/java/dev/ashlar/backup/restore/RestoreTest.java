@@ -17,12 +17,14 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.backup.FakeCluster;
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.EtcdRow;
 import dev.ashlar.backup.file.Progress;
+import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Connection;
 import dev.ashlar.client.http.Endpoints;
@@ -75,7 +77,7 @@ class RestoreTest {
 
         Restore.Result result = restore(backup(items.toArray(BackupItem[]::new)), PLAIN);
 
-        assertThat(result).isEqualTo(new Restore.Result(2, 0, 4, List.of(), true));
+        assertThat(result).isEqualTo(new Restore.Result(2, 0, 4, List.of()));
         assertThat(cluster.writes)
                 .containsExactly(
                         "default: begin",
@@ -83,6 +85,7 @@ class RestoreTest {
                         "a: begin",
                         "b: create quota_bytes=5&requests_per_s=6",
                         "b: begin",
+                        "revision",
                         "revision",
                         "batch",
                         "default: key key",
@@ -122,7 +125,7 @@ class RestoreTest {
     void keysThatOnlyHttpHasWrittenGoToBothApisOfSeveralShards(boolean hasRows) throws Exception {
         cluster.shards = 3;
 
-        assertThat(restore(httpOnly(hasRows), PLAIN)).isEqualTo(new Restore.Result(2, 0, 0, List.of(), true));
+        assertThat(restore(httpOnly(hasRows), PLAIN)).isEqualTo(new Restore.Result(2, 0, 0, List.of()));
 
         assertThat(cluster.writes).endsWith("batch", "default: key", "default: revision");
         assertThat(notes).hasSize(hasRows ? 1 : 2).first().asString().contains("will not see later writes");
@@ -141,7 +144,7 @@ class RestoreTest {
 
     @Test
     void keysThatOnlyHttpHasWrittenGetTheirRowsInOneShard() throws Exception {
-        assertThat(restore(httpOnly(true), SEPARATE)).isEqualTo(new Restore.Result(2, 0, 0, List.of(), true));
+        assertThat(restore(httpOnly(true), SEPARATE)).isEqualTo(new Restore.Result(2, 0, 0, List.of()));
 
         assertThat(cluster.writes).endsWith("batch", "default: key", "default: revision");
     }
@@ -171,7 +174,7 @@ class RestoreTest {
 
         byte[] fitting = backup(1, 3, item("a", "1"), keyRow("a", "1", 0), keyRow("b", "2", 0), revisionRow(2));
 
-        assertThat(restore(fitting, PLAIN)).isEqualTo(new Restore.Result(1, 0, 2, List.of(), true));
+        assertThat(restore(fitting, PLAIN)).isEqualTo(new Restore.Result(1, 0, 2, List.of()));
     }
 
     @Test
@@ -217,9 +220,7 @@ class RestoreTest {
         Restore.Result result = restore(backup(SHARED), RESUME);
 
         assertThat(result.conflicts()).singleElement().asString().contains("the key config");
-        assertThat(cluster.keys)
-                .as("the leased key comes only as a row, with its lease")
-                .isEqualTo(Map.of("config", "changed"));
+        assertThat(cluster.keys).isEqualTo(Map.of("config", "changed", "leader", "n1"));
         assertThat(cluster.writes).contains("default: key key");
         assertThat(cluster.writes).as("the keyspace is opened again").endsWith("default: lease revision");
     }
@@ -233,25 +234,18 @@ class RestoreTest {
                 .hasMessageContainingAll("the key a", "expiry");
     }
 
+    /** Such a restore keeps its shard from migrating, and the stores refuse all other requests meanwhile. */
     @Test
-    void aKeyspaceThatAResumeHasBegunOnARunningClusterIsFinishedByTheNext() throws Exception {
-        cluster.keyspacesInUse.add("default");
-        cluster.keyspacesBegun.add("a");
-
-        restore(backup(item("k", "1"), BackupItem.keyspace("a", 0, 0), keyRow("k", "v", 0), revisionRow(2)), RESUME);
-
-        assertThat(cluster.writes).endsWith("a: key", "a: revision");
-    }
-
-    @Test
-    void aResumeComparesTheKeysOfAnOldStoreToo() throws Exception {
-        cluster.refusesRestoreParameter = true;
+    void aRestoreThatHasBegunInDataFormat3IsResumed() throws Exception {
+        cluster.format = 3;
         cluster.keys.put("k", "1");
         cluster.keyspacesBegun.add("default");
+        byte[] backup = backup(item("k", "1"), item("missing", "2"), revisionRow(2));
+        assertThatThrownBy(() -> restore(backup, PLAIN)).hasMessageContaining("--resume");
 
-        Restore.Result result = restore(backup(item("k", "1"), item("missing", "2"), revisionRow(2)), RESUME);
+        assertThat(restore(backup, RESUME)).isEqualTo(new Restore.Result(1, 1, 0, List.of()));
 
-        assertThat(result).isEqualTo(new Restore.Result(1, 1, 0, List.of(), true));
+        assertThat(cluster.writes).endsWith("batch", "default: key key", "default: revision");
     }
 
     @Test
@@ -282,7 +276,6 @@ class RestoreTest {
     @Test
     void keysStayClosedFromTheFirstWriteUntilAnInterruptedRestoreIsResumed() throws Exception {
         byte[] backup = backup(item("a", "1"), item("b", "2"));
-        cluster.format = 4;
         cluster.refusesPutsFrom = 2;
         assertThatThrownBy(() -> restore(backup, PLAIN)).hasMessageContaining("b was not restored");
         assertThat(cluster.isClosed).isTrue();
@@ -290,7 +283,7 @@ class RestoreTest {
 
         cluster.refusesPutsFrom = Integer.MAX_VALUE;
         cluster.keyspacesBegun.add("default");
-        assertThat(restore(backup, RESUME)).isEqualTo(new Restore.Result(1, 1, 0, List.of(), true));
+        assertThat(restore(backup, RESUME)).isEqualTo(new Restore.Result(1, 1, 0, List.of()));
 
         assertThat(cluster.isClosed).isFalse();
         assertThat(cluster.writes).as("etcd's API has the same keys").startsWith("default: begin");
@@ -300,12 +293,11 @@ class RestoreTest {
 
     @Test
     void aFinishedRestoreIsOnlyChecked() throws Exception {
-        cluster.format = 4;
         cluster.keyspacesRestored.add("default");
         cluster.keys.put("config", "changed");
         assertThat(restore(backup(SHARED), RESUME))
                 .as("the key with a lease may have expired")
-                .isEqualTo(new Restore.Result(0, 1, 0, List.of(), true));
+                .isEqualTo(new Restore.Result(0, 1, 0, List.of()));
 
         cluster.keys.remove("config");
 
@@ -328,10 +320,9 @@ class RestoreTest {
 
     @Test
     void aRestoreThatHasOnlyClosedItsKeyspacesBeginsAgain() throws Exception {
-        cluster.format = 4;
         cluster.keyspacesBegun.add("default");
 
-        assertThat(restore(backup(SHARED), PLAIN)).isEqualTo(new Restore.Result(2, 0, 2, List.of(), true));
+        assertThat(restore(backup(SHARED), PLAIN)).isEqualTo(new Restore.Result(2, 0, 2, List.of()));
     }
 
     /** A keyspace that the restore has finished may have nothing but the leases of its clients. */
@@ -354,7 +345,6 @@ class RestoreTest {
 
     @Test
     void anUnfinishedRestoreIsNotResumedWithAnotherBackup() throws Exception {
-        cluster.format = 4;
         cluster.isClosed = true;
         cluster.keyspacesOfAnother.add("default");
 
@@ -369,7 +359,6 @@ class RestoreTest {
 
     @Test
     void keysThatStayClosedAreNoSuccess() {
-        cluster.format = 4;
         cluster.shards = 3;
         afterPlan = () -> cluster.keyspacesOfAnother.add("default");
 
@@ -390,7 +379,7 @@ class RestoreTest {
 
         Restore.Result result = restore(backup(items.toArray(BackupItem[]::new)), PLAIN);
 
-        assertThat(result).isEqualTo(new Restore.Result(4, 0, 3, List.of(), true));
+        assertThat(result).isEqualTo(new Restore.Result(4, 0, 3, List.of()));
         assertThat(cluster.keys)
                 .as("keys with a ttl, or with both a lease and a content type")
                 .containsOnlyKeys("brief", "leader", "session");
@@ -399,6 +388,18 @@ class RestoreTest {
                 .extracting(EtcdRow::contentType)
                 .containsExactly("application/octet-stream", "text/plain", "text/plain");
         assertThat(cluster.writesWhileClosed).as("watches end first").startsWith("revision");
+    }
+
+    /** A row adds no event to the history, and only a jump of the revision ends the watches of early clients. */
+    @Test
+    void aShardThatCannotJumpGetsEveryKeyThroughHttp() throws Exception {
+        cluster.hasLongHistory = true;
+
+        restore(backup(SHARED), PLAIN);
+
+        assertThat(cluster.keys).containsOnlyKeys("config", "leader");
+        assertThat(cluster.writes).endsWith("batch", "default: key key", "default: lease revision");
+        assertThat(notes).singleElement().asString().contains("start over");
     }
 
     @Test
@@ -454,7 +455,8 @@ class RestoreTest {
                 .hasMessageContainingAll(name + " lacks 1 of the keys", "`ashlar restore F --resume`");
 
         assertThat(cluster.writes).noneMatch(write -> write.endsWith(": revision"));
-        assertThat(restore(backup, RESUME).isVerified()).isTrue();
+        restore(backup, RESUME);
+        assertThat(cluster.writes).contains(name + ": revision");
     }
 
     @Test
@@ -464,11 +466,26 @@ class RestoreTest {
         assertThat(restore(backup(item("a", "1")), PLAIN).created()).isEqualTo(1);
     }
 
-    @Test
-    void olderStoresLeaveTheFiguresUnverified() throws Exception {
-        cluster.counts = false;
+    @ParameterizedTest
+    @CsvSource({
+        "count=true, 400",
+        "end_leases, 400",
+        "restore=true, 400",
+        "/v1/restore, 404",
+        "/v1/restore, 409",
+        "/v1/revision, 404",
+        "/v1/keyspaces, 404"
+    })
+    void aRefusedRequestIsAnErrorAndOpensNothing(String request, int status) {
+        afterPlan = () -> {
+            cluster.refused = request;
+            cluster.refusal = status;
+        };
 
-        assertThat(restore(backup(SHARED), PLAIN)).isEqualTo(new Restore.Result(2, 0, 2, List.of(), false));
+        assertThatThrownBy(() -> restore(backup(SHARED), PLAIN))
+                .isInstanceOfAny(AshlarException.class, RefusedException.class);
+
+        assertThat(cluster.writes).doesNotContain("default: lease revision");
     }
 
     /** Regression: the count of keys was complete when the sort had read them, long before they were sent. */
@@ -498,8 +515,6 @@ class RestoreTest {
     }
 
     private void useKeyTable() {
-        cluster.format = 4;
-        cluster.listsClosedKeys = true;
         cluster.keyspacesBegun.add("default");
     }
 

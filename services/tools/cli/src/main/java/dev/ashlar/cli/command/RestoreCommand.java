@@ -47,8 +47,7 @@ public final class RestoreCommand implements Command {
                 .description(
                         "The whole file is verified before anything is sent. A cluster that holds keys is refused, and"
                                 + " no key is ever overwritten. Values, content types and remaining TTLs"
-                                + " are kept. Revisions (ETags) continue above those of the backup if the cluster is"
-                                + " finalized; otherwise they start over.",
+                                + " are kept. Revisions (ETags) continue above those of the backup.",
                         "A checkpoint seeds a new cluster that waits for a restore, has the same number of shards, and has room for"
                                 + " the whole file on one store. For any other"
                                 + " use it is converted first, which needs the store's program, and room for one shard and the uncompressed data in ASHLAR_SORT_DIR.",
@@ -224,20 +223,12 @@ public final class RestoreCommand implements Command {
         if (request.isOfPrefix()) {
             return "What was restored stays; repeat the command: " + request.command();
         }
-        if (!restore.isResumable()) {
-            return "What was restored stays. A cluster below data format 4 cannot resume, so restore into an empty"
-                    + " cluster, or write the missing keys with "
-                    + request.commands().importMissing();
-        }
         return restore.hasBegun()
                 ? "What was restored stays; continue with --resume: " + request.resumeCommand()
                 : "No key was served from this backup; repeat the command: " + request.command();
     }
 
     private static int report(Session session, Restore.Result result, boolean resumed) {
-        if (!result.isVerified()) {
-            session.terminal().err().println("note: " + Restore.UNVERIFIED);
-        }
         long etcdKeys = result.etcdKeys();
         List<String> counts = new ArrayList<>();
         if (result.created() + result.present() > 0 || etcdKeys == 0) {
@@ -254,9 +245,7 @@ public final class RestoreCommand implements Command {
                 "were_there",
                 result.present(),
                 "etcd_keys",
-                etcdKeys == 0 ? null : etcdKeys,
-                "unverified",
-                result.isVerified() ? null : true));
+                etcdKeys == 0 ? null : etcdKeys));
         session.terminal().out().println(session.output() == OutputFormat.json ? json : text);
         if (!result.conflicts().isEmpty()) {
             session.terminal().out().flush();

@@ -1,9 +1,6 @@
 package dev.ashlar.cli.migrate;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,7 +11,6 @@ import dev.ashlar.cli.ExitCode;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
-import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
 import dev.ashlar.etcd.proto.AuthRow;
@@ -25,8 +21,6 @@ import dev.ashlar.etcd.proto.CopyStep;
 import dev.ashlar.etcd.proto.CopyStep.Kind;
 import dev.ashlar.etcd.proto.Event.EventType;
 import dev.ashlar.etcd.proto.KeyspaceSetup;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** The target keyspace of a migration, accessed through {@code POST /v1/keyspaces/{name}/copy}. */
 final class KeyspaceTarget implements Target {
@@ -53,12 +47,6 @@ final class KeyspaceTarget implements Target {
         if (Problem.isNotFound(response)) {
             return new Status(State.MISSING, new Progress(0, 0, NO_POSITION, new byte[0]), 1, 0, 0);
         }
-        if (response.status() == 404) {
-            throw new CliException(
-                    ExitCode.REFUSED,
-                    response.from() + " is no store, or runs a release without migrations; nothing was changed. Upgrade"
-                            + " the cluster, and run `ashlar finalize`.");
-        }
         if (!response.ok()) {
             throw Problem.of(response);
         }
@@ -66,16 +54,10 @@ final class KeyspaceTarget implements Target {
     }
 
     @Override
-    public Optional<KeyspaceSetup> setup() throws InterruptedException {
-        Answer response = stores.send(new Call("POST", path + "/copy?check=true", Map.of(), Optional.empty()));
-        if (response.status() == 400) {
-            return Optional.empty(); // An older store rejects the parameter "check".
-        }
-        if (!response.ok()) {
-            throw Problem.of(response);
-        }
+    public KeyspaceSetup setup() throws InterruptedException {
+        Answer response = stores.ask(new Call("POST", path + "/copy?check=true", Map.of(), Optional.empty()));
         try {
-            return Optional.of(KeyspaceSetup.parseFrom(response.body()));
+            return KeyspaceSetup.parseFrom(response.body());
         } catch (IOException malformed) {
             throw notUnderstood(response);
         }
@@ -116,35 +98,6 @@ final class KeyspaceTarget implements Target {
         return new Page(
                 progress(status.getProgress()).position(),
                 status.getKeysList().stream().map(KeyValue::of).toList());
-    }
-
-    @Override
-    public Optional<List<KeyValue>> listedAfter(byte[] last) throws InterruptedException {
-        String from = new String(last, UTF_8);
-        String first = path + "/kv?limit=1000" + (from.isEmpty() ? "" : "&from=" + Paths.encoded(from));
-        List<KeyValue> keys = new ArrayList<>();
-        for (String next = first; ; ) {
-            Answer response = stores.send(Call.get(next));
-            if (response.status() == 403) {
-                return Optional.empty();
-            }
-            if (!response.ok()) {
-                throw Problem.of(response);
-            }
-            JsonValue page = JsonValue.of(response);
-            for (JsonValue item : page.path("items")) {
-                String key = item.path("key").asText();
-                long revision = item.path("revision").asLong();
-                byte[] value = Base64.getDecoder().decode(item.path("value").asText());
-                if (!key.equals(from)) {
-                    keys.add(new KeyValue(key.getBytes(UTF_8), revision, revision, 0, value, 0));
-                }
-            }
-            if (!keys.isEmpty() || !page.path("cursor").isText()) {
-                return Optional.of(keys);
-            }
-            next = first + "&cursor=" + Paths.encoded(page.path("cursor").asText());
-        }
     }
 
     @Override

@@ -205,9 +205,8 @@ public final class Migration implements AutoCloseable {
      */
     private Readiness checkReadiness(long sourceBytes) throws InterruptedException {
         Status status = target.status(0);
-        Readiness readiness = target.setup()
-                .map(setup -> Readiness.of(target.name(), setup, status, Math.max(sourceBytes, status.bytes())))
-                .orElse(Readiness.UNKNOWN);
+        Readiness readiness =
+                Readiness.of(target.name(), target.setup(), status, Math.max(sourceBytes, status.bytes()));
         if (readiness.needsToken()) {
             err.println(
                     "note: etcd's users and passwords have no effect in this cluster. Every client must send a token"
@@ -222,15 +221,14 @@ public final class Migration implements AutoCloseable {
         boolean hasEndedLeases = checkUnmoved(revision);
         if (!isConfirmed) {
             throw refused("etcd has no later write, but it may not be the one that was migrated: the keyspace "
-                    + target.name() + " has none of its keys left, or the stores run release 0.2.0, which cannot"
-                    + " list them for a comparison. Nothing was changed. Check --from, or upgrade the stores.");
+                    + target.name() + " has none of its keys left. Nothing was changed. Check --from.");
         }
         return new Result(revision, Optional.empty(), hasEndedLeases, checkReadiness(0));
     }
 
     private Status checkedTarget(long id) throws InterruptedException {
         Status status = target.status(id);
-        if (target.setup().filter(setup -> setup.getClusterId() == id).isPresent()) {
+        if (target.setup().getClusterId() == id) {
             throw refused("--from is an address of this Ashlar cluster itself; nothing was changed. If you have started"
                     + " an etcd there, its port was taken: start it on another one.");
         }

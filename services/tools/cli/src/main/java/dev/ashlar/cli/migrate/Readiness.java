@@ -10,19 +10,12 @@ import dev.ashlar.etcd.proto.KeyspaceSetup;
 /**
  * The result of checking whether etcd's clients will be able to use a keyspace after the migration.
  *
- * @param endpoint the keyspace's URL for etcd clients; empty if etcd's API is off, or if the store does not report it
+ * @param endpoint the keyspace's URL for etcd clients; empty if etcd's API is off
  * @param canConnect whether etcd's API is on, the host name by which clients select the keyspace is known to resolve,
  *     and the keyspace has a client access token if the cluster requires one
  * @param warnings messages for the operator, each with a configuration problem and its fix
  */
 public record Readiness(Optional<String> endpoint, boolean canConnect, boolean needsToken, List<String> warnings) {
-    static final Readiness UNKNOWN = new Readiness(
-            Optional.empty(),
-            false,
-            false,
-            List.of("the store runs an older release, so etcd's port, the address, tokens, disk space and compaction"
-                    + " are not checked, nor that the source is another cluster. Upgrade the stores."));
-
     private static final long SUGGESTED_QUOTA_MIB_MIN = 256;
 
     /**

@@ -2,7 +2,6 @@ package dev.ashlar.cli.migrate;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 import dev.ashlar.etcd.proto.AuthRow;
 import dev.ashlar.etcd.proto.KeyspaceSetup;
@@ -73,10 +72,9 @@ interface Target {
 
     /**
      * Fetches the URL at which etcd clients reach the keyspace, whether they need a token and whether one exists, the
-     * store's spare disk space, and whether compaction is automatic. Empty if the store runs release 0.2.0, which
-     * cannot report them.
+     * store's spare disk space, and whether compaction is automatic.
      */
-    Optional<KeyspaceSetup> setup() throws InterruptedException;
+    KeyspaceSetup setup() throws InterruptedException;
 
     /** Creates the migration's target keyspace, without a quota or other limits. */
     void create() throws InterruptedException;
@@ -105,15 +103,6 @@ interface Target {
 
     /** Reads about 1 MiB of the target keyspace's keys after {@code last}. The page is empty if no keys remain. */
     Page keysAfter(byte[] last) throws InterruptedException;
-
-    /**
-     * Lists a migrated keyspace's keys after {@code last} through the HTTP API, with only their values and mod
-     * revisions. That API omits binary keys and keys longer than 1,024 bytes.
-     *
-     * @return the next keys, or an empty list if none remain. The Optional itself is empty only if access is denied, as
-     *     when the keyspace has etcd's authentication enabled.
-     */
-    Optional<List<KeyValue>> listedAfter(byte[] last) throws InterruptedException;
 
     /**
      * Finishes the migration by opening the keyspace to clients. Does nothing unless {@code at} and {@code leases}

@@ -2,10 +2,8 @@ package dev.ashlar.cli.migrate;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -23,10 +21,6 @@ final class FakeKeyspace implements Target {
     final Map<Long, Long> leases = new HashMap<>();
     State state = State.MISSING;
     String name = "team-a";
-    /** Whether the stores run release 0.2.0, which reads an open keyspace only by the HTTP API. */
-    boolean isOlder;
-
-    boolean requiresLogins;
     long ownRevision = 1;
     long quotaBytes;
     KeyspaceSetup setup = KeyspaceSetup.newBuilder()
@@ -54,8 +48,8 @@ final class FakeKeyspace implements Target {
     }
 
     @Override
-    public Optional<KeyspaceSetup> setup() {
-        return isOlder ? Optional.empty() : Optional.of(setup);
+    public KeyspaceSetup setup() {
+        return setup;
     }
 
     @Override
@@ -111,22 +105,7 @@ final class FakeKeyspace implements Target {
 
     @Override
     public Page keysAfter(byte[] last) {
-        return isOlder && state == State.CUT_OVER
-                ? new Page(new Position(0, 0), List.of())
-                : new Page(progress.position(), after(last).limit(2).toList());
-    }
-
-    @Override
-    public Optional<List<KeyValue>> listedAfter(byte[] last) {
-        List<KeyValue> listed = after(last)
-                .filter(key -> key.key().length <= 1024)
-                .map(key -> {
-                    long revision = key.modRevision() + (name.equals("default") ? 1_000 : 0);
-                    return new KeyValue(key.key(), revision, revision, 0, key.value(), 0);
-                })
-                .limit(2)
-                .toList();
-        return requiresLogins ? Optional.empty() : Optional.of(listed);
+        return new Page(progress.position(), after(last).limit(2).toList());
     }
 
     private Stream<KeyValue> after(byte[] last) {

@@ -266,57 +266,6 @@ class MigrationTest {
         assertThatThrownBy(this::migrate).hasMessageContaining("may not be the one that was migrated");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"team-a", "default"})
-    void olderStoresConfirmAnEarlierCutoverOfThisEtcdAlone(String name) throws InterruptedException {
-        keyspace.isOlder = true;
-        keyspace.name = name;
-        migrate();
-        assertThat(migrate().pause()).isEmpty();
-
-        for (String last : List.of("other", "k29 more", "k28")) {
-            etcd = new FakeEtcd();
-            IntStream.range(10, 29).forEach(key -> etcd.txn("k" + key));
-            etcd.txn(last.split(" ", -1));
-
-            assertThatThrownBy(this::migrate).hasMessageContaining("Check --from");
-        }
-    }
-
-    @Test
-    void olderStoresConfirmACutoverByTheKeysThatNoClientHasChanged() throws InterruptedException {
-        keyspace.isOlder = true;
-        migrate();
-        keyspace.ownRevision = 50;
-        keyspace.keys.tailMap("k12").clear();
-        keyspace.keys.put("k10", new KeyValue("k10".getBytes(UTF_8), 2, 50, 2, new byte[0], 0));
-        assertThat(migrate().pause()).isEmpty();
-
-        keyspace.keys.put(
-                "k11",
-                new KeyValue(
-                        "k11".getBytes(UTF_8), 4, 4, 1, etcd.keys.get("k11").value(), 0));
-        assertThatThrownBy(this::migrate).hasMessageContaining("k11 has another revision");
-
-        keyspace.keys.remove("k11");
-        assertThatThrownBy(this::migrate).hasMessageContaining("may not be the one that was migrated");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"logins", "long key", "written default"})
-    void olderStoresThatListTooLittleConfirmNothing(String obstacle) throws InterruptedException {
-        keyspace.isOlder = true;
-        keyspace.requiresLogins = obstacle.equals("logins");
-        keyspace.name = obstacle.equals("written default") ? "default" : "team-a";
-        etcd.txn("k".repeat(obstacle.equals("long key") ? 2_000 : 1));
-        migrate();
-        keyspace.ownRevision += obstacle.equals("written default") ? 1 : 0;
-
-        assertThatThrownBy(this::migrate).hasMessageContaining("upgrade the stores");
-        etcd.txn("late");
-        assertThatThrownBy(this::migrate).hasMessageContaining("A client has written there");
-    }
-
     @Test
     void theClusterItselfIsNoSource() {
         etcd.id = keyspace.setup.getClusterId();
