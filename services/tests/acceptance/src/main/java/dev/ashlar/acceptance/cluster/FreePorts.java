@@ -54,7 +54,7 @@ public final class FreePorts {
         throw new IllegalStateException("no free block of ports from " + LOWEST + " on");
     }
 
-    private static boolean isFree(int port) {
+    static boolean isFree(int port) {
         try (ServerSocket socket = listen(port)) {
             return socket.isBound();
         } catch (IOException taken) {

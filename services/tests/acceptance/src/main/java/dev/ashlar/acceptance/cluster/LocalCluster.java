@@ -24,6 +24,7 @@ import dev.ashlar.common.cluster.ReplicaInfo;
 import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.disk.FileTree;
 import dev.ashlar.common.key.ShardHash;
+import dev.ashlar.launch.ClusterPlan;
 import dev.ashlar.launch.Programs;
 
 /**
@@ -77,10 +78,29 @@ public final class LocalCluster implements AutoCloseable {
             String name, ClusterSize size, Settings settings, Consumer<LocalCluster> awaitStart) {
         try {
             Path data = Files.createTempDirectory("ashlar-" + name + "-");
-            return start(create(name, size, data, settings), awaitStart);
+            return start(create(name, size, data, ProcessPlan.freePorts(size), settings), awaitStart);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /**
+     * Starts a cluster on existing data directories, and returns at once. If a port is taken, nothing starts.
+     *
+     * @param data has a directory for each process, and is deleted with the cluster
+     * @param ports those that the data names, since the processes first call each other there
+     */
+    public static LocalCluster open(
+            String name, ClusterSize size, Path data, ClusterPlan.PortsOf ports, Settings settings) {
+        LocalCluster cluster = create(name, size, data, ports, settings);
+        List<Integer> taken = cluster.processes.stream()
+                .flatMap(process -> process.ports().all().stream())
+                .filter(port -> !FreePorts.isFree(port))
+                .toList();
+        if (!taken.isEmpty()) {
+            throw new IllegalStateException("the ports " + taken + " are taken, so " + name + " was not started");
+        }
+        return start(cluster, _ -> {});
     }
 
     private static LocalCluster start(LocalCluster cluster, Consumer<LocalCluster> awaitStart) {
@@ -96,12 +116,12 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private static LocalCluster create(String name, ClusterSize size, Path data, Settings settings) {
+    private static LocalCluster create(String name, ClusterSize size, Path data, ClusterPlan.PortsOf ports, Settings settings) {
         try {
             Path logs = Path.of("target", "acceptance-logs", name).toAbsolutePath();
             FileTree.delete(logs);
             Files.createDirectories(logs);
-            return new LocalCluster(size, data, ProcessPlan.of(size, data, logs, settings), settings);
+            return new LocalCluster(size, data, ProcessPlan.of(size, data, ports, logs, settings), settings);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * Search of the logs for errors that no test may cause, whatever it breaks: missing classes, methods or libraries (in a
  * native executable a sign of missing metadata), running out of memory, and leaked buffers.
  */
-final class LogCheck {
+public final class LogCheck {
     private static final List<String> FORBIDDEN = List.of(
             "MissingReflectionRegistration",
             "MissingJNIRegistration",
@@ -43,7 +43,7 @@ final class LogCheck {
     /**
      * Throws an error with the lines found, at most {@value #SHOWN_MAX}. A log that does not exist counts as empty.
      */
-    static void check(List<Path> logs) {
+    public static void check(List<Path> logs) {
         List<String> found = logs.stream()
                 .flatMap(log -> forbidden(log).stream())
                 .limit(SHOWN_MAX)

@@ -11,23 +11,24 @@ import dev.ashlar.launch.JvmFlags;
 import dev.ashlar.launch.Ports;
 import dev.ashlar.launch.Service;
 
-/** The processes of a cluster under test, on free ports. */
+/** The processes of a cluster under test. */
 final class ProcessPlan {
     private ProcessPlan() {}
 
-    /** Creates the processes, coordinators first, without starting them. */
-    static List<ServerProcess> of(ClusterSize size, Path data, Path logs, Settings settings) {
+    /** Takes free ports for all processes. */
+    static ClusterPlan.PortsOf freePorts(ClusterSize size) {
         List<Ports> taken = new ArrayList<>();
         for (int i = 0; i < size.coordinators() + size.stores(); i++) {
             taken.add(another(taken));
         }
-        ClusterPlan cluster = new ClusterPlan(
-                size.stores(),
-                size.coordinators(),
-                size.shards(),
-                data,
-                (service, ordinal) ->
-                        taken.get(service == Service.COORDINATOR ? ordinal : size.coordinators() + ordinal));
+        return (service, ordinal) ->
+                taken.get(service == Service.COORDINATOR ? ordinal : size.coordinators() + ordinal);
+    }
+
+    /** Creates the processes, coordinators first, without starting them. */
+    static List<ServerProcess> of(
+            ClusterSize size, Path data, ClusterPlan.PortsOf ports, Path logs, Settings settings) {
+        ClusterPlan cluster = new ClusterPlan(size.stores(), size.coordinators(), size.shards(), data, ports);
         List<ServerProcess> processes = new ArrayList<>();
         for (Service service : Service.values()) {
             for (int i = 0; i < cluster.count(service); i++) {

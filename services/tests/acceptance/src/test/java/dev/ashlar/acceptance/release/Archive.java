@@ -11,6 +11,7 @@ import java.util.zip.ZipInputStream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.Http;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 
@@ -41,6 +42,16 @@ record Archive(Path directory) {
     /** The data directory of {@code ashlar dev}. */
     Path data() {
         return directory.resolve("data");
+    }
+
+    /** The numbers of stores, coordinators and shards of the data directory. */
+    ClusterSize size() throws IOException {
+        return Http.JSON.readValue(data().resolve("layout.json").toFile(), ClusterSize.class);
+    }
+
+    /** The {@code --port-offset} with which the data directory was written. */
+    int portOffset() throws IOException {
+        return expected().path("port_offset").asInt(5_000);
     }
 
     /** The file of a backup or of a snapshot. */

@@ -1,18 +1,19 @@
 package dev.ashlar.acceptance.release;
 
+import java.io.ByteArrayInputStream;
 import java.io.UncheckedIOException;
-import java.util.Base64;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.Http;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
@@ -21,42 +22,39 @@ import dev.ashlar.acceptance.etcd.EtcdLoad;
 import dev.ashlar.acceptance.history.History;
 import dev.ashlar.acceptance.history.HistoryCheck;
 import dev.ashlar.acceptance.workload.Workload;
+import dev.ashlar.cli.dev.PortPlan;
 import dev.ashlar.common.disk.DataDirectory;
-import dev.ashlar.launch.Programs;
 
 import static dev.ashlar.acceptance.release.MixedCluster.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Data of release 0.1.0, in one shard, is migrated under load while the leader and a follower are killed. Afterwards
  * every key is as it was, the recorded histories are linearizable, and the checksums of the replicas agree.
+ * The 60,000 keys take about 120 steps, so that the kills fall into the migration.
  */
-@Tag("old-release")
+@Tag("release")
 class MigrationUnderFaultsTest {
-    private static final long DATA_BYTES = Long.getLong("ashlar.migration.mib", 16) << 20;
-
-    /** Enough for about 120 steps, so that the kills fall into the migration. */
-    private static final int KEYS = 60_000;
-
-    private static final int BATCH_BYTES = 2 << 20;
     private static final long SEED = 37;
 
     private final History history = new History();
+
+    @TempDir
+    Path directory;
 
     /** With etcd's API, the release has mirrored each key. Without it, the migration copies the values. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aMigrationSurvivesKills(boolean hasEtcd) throws Exception {
-        try (LocalCluster cluster =
-                LocalCluster.start("migration-" + hasEtcd, ClusterSize.ONE_COORDINATOR, settings(hasEtcd))) {
+        Archive archive = Archive.unpack(hasEtcd ? "keys-2d789bd5-etcd" : "keys-2d789bd5", directory);
+        JsonNode expected = archive.expected();
+        PortPlan ports = new PortPlan(archive.portOffset());
+        try (LocalCluster cluster = LocalCluster.open(
+                "migration-" + hasEtcd, archive.size(), archive.data(), ports::of, settings(hasEtcd))) {
             Http store = http(cluster.stores().getFirst());
             Http coordinator = http(cluster.coordinators().getFirst());
-            fill(store);
-            long before = digest(store);
-            for (ServerProcess process : cluster.processes()) {
-                process.kill();
-                process.startFrom(Programs.find());
-            }
             cluster.processes().forEach(cluster::awaitReady);
             cluster.awaitLeaders();
 
@@ -78,26 +76,18 @@ class MigrationUnderFaultsTest {
             }
 
             assertThat(HistoryCheck.of(history, 1).problems()).isEmpty();
-            eventually("all keys", () -> assertThat(digest(store)).isEqualTo(before));
+            eventually("all keys", () -> checkKeys(store, expected));
             Checksums.checkNext(cluster);
         }
     }
 
     private static Settings settings(boolean hasEtcd) {
-        return new Settings() {
-            @Override
-            public void apply(String name, Map<String, String> environment) {
-                if (name.startsWith("store-")) {
-                    int port = ServerProcess.etcdPort(Integer.parseInt(environment.get("QUARKUS_HTTP_PORT")));
-                    environment.put("ASHLAR_ETCD_PORT", Integer.toString(hasEtcd ? port : 0));
-                }
-                Checksums.LOGGED.apply(name, environment);
+        return (name, environment) -> {
+            if (name.startsWith("store-")) {
+                int port = ServerProcess.etcdPort(Integer.parseInt(environment.get("QUARKUS_HTTP_PORT")));
+                environment.put("ASHLAR_ETCD_PORT", Integer.toString(hasEtcd ? port : 0));
             }
-
-            @Override
-            public Programs build() {
-                return Release.V0_1.services();
-            }
+            Checksums.LOGGED.apply(name, environment);
         };
     }
 
@@ -105,41 +95,23 @@ class MigrationUnderFaultsTest {
         return new Http(process.ports().url(), "");
     }
 
-    private static void fill(Http store) {
-        Random random = new Random(SEED);
-        byte[] value = new byte[(int) (DATA_BYTES / KEYS)];
-        StringBuilder batch = new StringBuilder();
-        for (int i = 0; i < KEYS; i++) {
-            random.nextBytes(value);
-            batch.append("{\"op\":\"put\",\"key\":\"data/%d\",\"content_type\":\"x/%d\",\"value\":\"%s\"}\n"
-                    .formatted(i, i % 7, Base64.getEncoder().encodeToString(value)));
-            if (batch.length() >= BATCH_BYTES || i == KEYS - 1) {
-                eventually("a batch", () -> assertThat(store.send(
-                                        "POST", "/v1/batch", batch.toString(), "Content-Type", "application/x-ndjson")
-                                .is(200)
-                                .body())
-                        .doesNotContain("\"code\""));
-                batch.setLength(0);
-            }
-        }
-    }
-
-    /** Hash of all filled keys with their values, ETags and content types. */
-    private static long digest(Http store) {
-        long hash = 0;
-        int keys = 0;
+    /** Compares all released keys, with their values, content types and revisions. */
+    private static void checkKeys(Http store, JsonNode expected) {
+        List<String> lines = new ArrayList<>();
         String cursor = "";
         do {
             JsonNode page =
                     store.get("/v1/kv?prefix=data/&limit=10000" + (cursor.isEmpty() ? "" : "&cursor=" + cursor));
             for (JsonNode item : page.path("items")) {
-                hash = 31 * hash + item.toString().hashCode();
-                keys++;
+                lines.add(Stream.of("key", "value", "content_type", "revision")
+                        .map(field -> item.path(field).asText())
+                        .collect(joining(" ", "", "\n")));
             }
             cursor = page.path("cursor").asText("");
         } while (!cursor.isEmpty());
-        assertThat(keys).isEqualTo(KEYS);
-        return hash;
+        assertThat(lines.size()).as("keys").isEqualTo(expected.get("keys").asInt());
+        assertThat(new ByteArrayInputStream(String.join("", lines).getBytes(UTF_8)))
+                .hasDigest("SHA-256", expected.get("sha256").asText());
     }
 
     /** What a store says of its replica's format; nothing while the store starts. */
@@ -161,7 +133,7 @@ class MigrationUnderFaultsTest {
         System.err.println("killing " + victim.name() + " at " + format(victim));
         victim.kill();
         // The next victim is killed before this one is back, so that the migration cannot end meanwhile.
-        victim.startFrom(Programs.find());
+        victim.start();
     }
 
     /** Each wait is for the next progress, since a large shard takes longer than one wait may. */

@@ -21,6 +21,7 @@ import dev.ashlar.acceptance.backup.AshlarCli;
 import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.Http;
 import dev.ashlar.acceptance.cluster.LocalCluster;
+import dev.ashlar.acceptance.cluster.LogCheck;
 import dev.ashlar.acceptance.cluster.Settings;
 import dev.ashlar.acceptance.cluster.Unavailable;
 import dev.ashlar.acceptance.etcd.HostClient;
@@ -39,10 +40,6 @@ import static org.awaitility.Awaitility.await;
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class ReleasedDataTest {
-    private static final int PORT_OFFSET = 5_000;
-    private static final Http STORE = new Http("http://127.0.0.1:" + (8_080 + PORT_OFFSET), "");
-    private static final Http COORDINATOR = new Http("http://127.0.0.1:" + (8_180 + PORT_OFFSET), "");
-    private static final int ETCD_PORT = 2_379 + PORT_OFFSET;
     private static final HostClient ETCD = new HostClient("127.0.0.1");
     private static final String KEY = "{\"key\":\"YQ==\"}";
     private static final Duration START_MAX = Duration.ofMinutes(5);
@@ -50,14 +47,18 @@ class ReleasedDataTest {
     @TempDir
     Path directory;
 
+    private Http store;
+    private Http coordinator;
+    private int etcdPort;
+
     static List<String> dataDirectories() throws IOException {
         return archives().stream().filter(name -> name.startsWith("format")).toList();
     }
 
-    /** {@code ReleasedArchiveTest} has the archives of continuous backup. */
+    /** {@code ReleasedArchiveTest} and {@link MigrationUnderFaultsTest} have the archives that are left out. */
     static List<String> backups() throws IOException {
         return archives().stream()
-                .filter(name -> !name.startsWith("format") && !name.startsWith("archive-"))
+                .filter(name -> Stream.of("format", "archive-", "keys-").noneMatch(name::startsWith))
                 .toList();
     }
 
@@ -85,9 +86,15 @@ class ReleasedDataTest {
         Archive archive = Archive.unpack(name, directory);
         JsonNode expected = archive.expected();
         Path output = directory.resolve("output");
+        int offset = archive.portOffset();
+        store = new Http("http://127.0.0.1:" + (8_080 + offset), "");
+        coordinator = new Http("http://127.0.0.1:" + (8_180 + offset), "");
+        etcdPort = 2_379 + offset;
 
+        ClusterSize size = archive.size();
         List<Object> command =
-                new ArrayList<>(List.of("dev", "--port-offset", PORT_OFFSET, "--data", archive.data(), "--etcd"));
+                new ArrayList<>(List.of("dev", "--port-offset", offset, "--data", archive.data(), "--etcd"));
+        command.addAll(List.of("--stores", size.stores(), "--coordinators", size.coordinators()));
         if (Boolean.getBoolean("ashlar.acceptance.native")) {
             command.add("--native");
         }
@@ -96,12 +103,15 @@ class ReleasedDataTest {
             await().atMost(START_MAX)
                     .until(() -> !cluster.isAlive() || Files.readString(output).contains("Ready after"));
             assertThat(cluster.isAlive()).as(Files.readString(output)).isTrue();
+            if (expected.has("resume")) {
+                resumeRestore(archive);
+            }
 
-            Unavailable.retry("the keys", new StoredKeys(STORE, expected)::checkOpened);
+            Unavailable.retry("the keys", new StoredKeys(store, expected)::checkOpened);
             if (expected.has("keyspaces")) {
-                Unavailable.retry("the keyspaces", () -> StoredKeyspace.checkAll(STORE, ETCD_PORT, expected));
+                Unavailable.retry("the keyspaces", () -> StoredKeyspace.checkAll(store, etcdPort, expected));
             } else {
-                assertThat(ETCD.call(ETCD_PORT, "kv/put", KEY).toString()).contains("ashlar finalize");
+                assertThat(ETCD.call(etcdPort, "kv/put", KEY).toString()).contains("ashlar finalize");
             }
             checkMigration(expected);
         } finally {
@@ -109,6 +119,10 @@ class ReleasedDataTest {
             if (!cluster.waitFor(LocalCluster.WAIT_MAX)) {
                 cluster.destroyForcibly().waitFor();
             }
+        }
+        // `ashlar dev` restarts a process that has run out of memory, so only the log shows it.
+        try (Stream<Path> logs = Files.list(archive.data().resolve("logs"))) {
+            LogCheck.check(logs.toList());
         }
     }
 
@@ -120,8 +134,8 @@ class ReleasedDataTest {
         JsonNode expected = archive.expected();
 
         try (LocalCluster cluster = LocalCluster.start("released-" + name, new ClusterSize(1, 1, 1), Settings.ETCD)) {
-            Http store = new Http(cluster.stores().getFirst().ports().url(), "");
-            int etcdPort = cluster.stores().getFirst().etcdPort();
+            store = new Http(cluster.stores().getFirst().ports().url(), "");
+            etcdPort = cluster.stores().getFirst().etcdPort();
             eventually("etcd's API", () -> assertThat(
                             ETCD.call(etcdPort, "kv/range", KEY).has("header"))
                     .isTrue());
@@ -133,26 +147,41 @@ class ReleasedDataTest {
         }
     }
 
-    private static void checkMigration(JsonNode expected) {
+    @Test
+    void aPartialBackupNamesWhatItLacks() throws IOException {
+        Archive archive = Archive.unpack("backup-94feb822-partial", directory);
 
-        eventually("finalize", () -> COORDINATOR.post("/v1/finalize", ""));
+        AshlarCli.Ran verify = AshlarCli.run("", "backup", "--verify", archive.backup());
+
+        assertThat(verify.ends(0)).contains(": partial", "team-a-old", "unfinished");
+    }
+
+    private void resumeRestore(Archive archive) throws IOException {
+        List<Object> command = new ArrayList<>(List.of("restore", archive.backup(), "--resume", "--timeout", "2m"));
+        archive.expected().get("resume").forEach(option -> command.add(option.asText()));
+
+        assertThat(AshlarCli.run(store.url(), command.toArray()).ends(0)).doesNotContain("unverified");
+    }
+
+    private void checkMigration(JsonNode expected) {
+        eventually("finalize", () -> coordinator.post("/v1/finalize", ""));
 
         await("the end of the migration")
                 .atMost(START_MAX)
                 .ignoreExceptionsInstanceOf(Unavailable.class)
                 .until(() -> {
-                    new StoredKeys(STORE, expected).checkOpened();
-                    JsonNode shards = COORDINATOR.get("/v1/cluster").path("shards");
+                    new StoredKeys(store, expected).checkOpened();
+                    JsonNode shards = coordinator.get("/v1/cluster").path("shards");
                     return !shards.isEmpty()
                             && shards.valueStream()
                                     .allMatch(shard -> shard.at("/data/format").asInt() == DataDirectory.FORMAT);
                 });
-        Unavailable.retry("the keys in the new format", new StoredKeys(STORE, expected)::checkOpened);
-        Unavailable.retry("the keyspaces in the new format", () -> StoredKeyspace.checkAll(STORE, ETCD_PORT, expected));
-        eventually("a put", () -> assertThat(ETCD.call(ETCD_PORT, "kv/put", KEY).toString())
+        Unavailable.retry("the keys in the new format", new StoredKeys(store, expected)::checkOpened);
+        Unavailable.retry("the keyspaces in the new format", () -> StoredKeyspace.checkAll(store, etcdPort, expected));
+        eventually("a put", () -> assertThat(ETCD.call(etcdPort, "kv/put", KEY).toString())
                 .contains("revision"));
         eventually("a new keyspace", () -> assertThat(
-                        AshlarCli.run(STORE.url(), "keyspace", "create", "team").exit())
+                        AshlarCli.run(store.url(), "keyspace", "create", "team").exit())
                 .isZero());
     }
 }

@@ -168,7 +168,7 @@ record StoredKeys(Http store, JsonNode expected) {
     private void checkRepeatedWrites() {
         String key = expected.path("idempotency_key").asText("released-2");
         JsonNode put = store.send("PUT", "/v1/kv/once", "paid", "Content-Type", "text/plain", "Idempotency-Key", key)
-                .is(201)
+                .is(expected.path("once_status").asInt(201))
                 .json();
         Expect.fields("revision of a repeated put", put.path("revision"), expected.at("/once/revision"));
         checkRepeatedTransactions("/v1");
