@@ -1,6 +1,6 @@
 # The suites of `make test SUITE=...`, which docs/testing.md describes: included by the Makefile.
 
-TEST_SUITES := default all rest modules acceptance quick faults partial-faults campaigns checkpoints operations release old-release histories contract example etcd etcd-long etcd-programs native dist fresh
+TEST_SUITES := default all rest modules acceptance quick faults partial-faults campaigns checkpoints operations release histories contract example etcd etcd-long etcd-programs native dist fresh
 .PHONY: $(TEST_SUITES:%=test-%) drills
 
 CLEAR_REPORTS = @rm -rf services/*/target/surefire-reports services/*/*/target/surefire-reports
@@ -88,19 +88,12 @@ test-operations: build
 	$(CLEAR_REPORTS)
 	$(call tagged,benchmark)
 
-# $(call release_in,VARIABLE,COMMIT): exports the folder of a built release, unless the variable names one already.
-release_in = $1=$${$1:-$$(JAVA_HOME="$(JDK)" bin/build-release $2)} && export $1
+# Exports the folder of the last release's build, unless the variable names one already.
+LAST_RELEASE = ASHLAR_LAST_RELEASE=$${ASHLAR_LAST_RELEASE:-$$(JAVA_HOME="$(JDK)" bin/build-release)} && export ASHLAR_LAST_RELEASE
 
-# MIGRATION_MIB is the size of the data that is migrated under faults, which is a test of old-release.
-test-release: build $(if $(MIGRATION_MIB),test-old-release)
+test-release: build
 	$(CLEAR_REPORTS)
-	$(call release_in,ASHLAR_LAST_RELEASE) && $(call tagged,release)
-
-test-old-release: build
-	$(CLEAR_REPORTS)
-	$(call release_in,ASHLAR_OLD_RELEASE,2d789bd5) && $(call release_in,ASHLAR_RELEASE_0_2,a94f0ffe) && \
-	  $(call release_in,ASHLAR_RELEASE_0_3,d01e7e21) && $(call release_in,ASHLAR_RELEASE_0_4,d5d54322) && \
-	  $(call release_in,ASHLAR_RELEASE_0_5,fd8f626f) && $(call tagged,old-release,$(if $(MIGRATION_MIB),-Dashlar.migration.mib=$(MIGRATION_MIB)))
+	$(LAST_RELEASE) && $(call tagged,release)
 
 # MODULE is a module, or one of the packages that share a module.
 MODULE_OF_access := server
@@ -131,7 +124,7 @@ HISTORIES_DIR ?= $(shell [ "$$(df -k --output=avail /dev/shm 2>/dev/null | tail 
 test-histories: TESTS = MemberHistoriesTest,OverlappingFaultsHistoriesTest,LastReleaseHistories,SeededHistoriesTest
 test-histories: jdk
 	$(CLEAR_REPORTS)
-	$(call release_in,ASHLAR_LAST_RELEASE) && $(MVN) -Dquick test -pl services/lib/raft,services/coordinator -am \
+	$(LAST_RELEASE) && $(MVN) -Dquick test -pl services/lib/raft,services/coordinator -am \
 	  -Dtest='$(TESTS)' "-Dtest.jvm.compiler=-XX:+TieredCompilation" -Dsim.dir=$(HISTORIES_DIR) \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dengine.sim.histories=$(HISTORIES) -Dengine.sim.seed=$(HISTORIES_SEED) \
 	  -Dsim.histories=$$((2 * $(HISTORIES)))

@@ -40,9 +40,9 @@ final class Variables {
             NAMESPACE REVISION S3_CA_FILE S3_KEEP S3_PART_MIB S3_URL SEPARATE_APIS SORT_DIR STORE_URL TOKEN
             TOKEN_COMMAND TOKEN_FILE WAIT_S""");
 
-    /** The variables that Kubernetes sets for a Service such as {@code ashlar-store}, and the tests' old releases. */
+    /** The variables that Kubernetes sets for a Service such as {@code ashlar-store}, and the tests' last release. */
     private static final Pattern GENERATED = Pattern.compile(
-            "(.*_)?(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT_[0-9]+_(TCP|UDP|SCTP)(_.*)?)|(LAST_|OLD_)?RELEASE[_0-9]*");
+            "(.*_)?(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT_[0-9]+_(TCP|UDP|SCTP)(_.*)?)|LAST_RELEASE");
 
     private static final Pattern SERVICE_LINK = Pattern.compile("(tcp|udp|sctp)://.*");
 

@@ -36,7 +36,7 @@ class VariablesTest {
         "ASHLAR_STORE_SERVICE_PORT_HTTP, 8080",
         "ASHLAR_PORT, tcp://10.0.0.1:8080",
         "ASHLAR_STORE_PORT_8080_TCP_ADDR, 10.0.0.1",
-        "ASHLAR_RELEASE_0_2, /tmp/release",
+        "ASHLAR_LAST_RELEASE, /tmp/release",
         "QUARKUS_ASHLAR_ENDPOINTS, http://store:8080"
     })
     void theVariablesOfKubernetesAndOfOtherProgramsPass(String name, String value) {

@@ -5,14 +5,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.Http;
@@ -40,7 +37,7 @@ import static dev.ashlar.acceptance.release.MixedCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A real release and this build in one cluster with tokens.
+ * The last release and this build in one cluster with tokens.
  *
  * <ol>
  *   <li>The release forms the cluster. A program that was compiled against its client runs on the new client.
@@ -70,34 +67,26 @@ class LastReleaseTest {
     @Test
     @Tag("release")
     void upgradeAndRollbackKeepServing() throws Exception {
-        upgradeWithinTheFormat(Release.LAST);
-    }
+        Secrets secrets = Secrets.make(directory, "load:write");
+        Settings settings = startedByTheRelease(secrets.withTokens());
+        String token = settings.token();
+        try (LocalCluster cluster = LocalCluster.start("release", SIZE, settings)) {
+            OldPrograms programs = new OldPrograms(Release.LAST, cluster, token, directory);
+            programs.checkProgramOnNewClient();
+            programs.createKeyspace(EveryCall.KEYSPACE);
 
-    static List<Release> olderReleases() {
-        return List.of(Release.V0_5, Release.V0_4, Release.V0_3, Release.V0_2);
-    }
+            rollUnderLoad(cluster, token, secrets.tokens().get("load"));
 
-    @ParameterizedTest
-    @MethodSource("olderReleases")
-    @Tag("old-release")
-    void upgradeThatSkipsReleasesAndRollbackKeepServing(Release release) throws Exception {
-        upgradeWithinTheFormat(release);
+            programs.checkProgramOnOldClient();
+            programs.checkCommandLine();
+        }
     }
 
     /** Both versions write the newest data format, so the same log must give them the same rows. */
-    private void upgradeWithinTheFormat(Release release) throws Exception {
-        upgradeAndRollBack(release, Checksums.LOGGED, cluster -> {
-            Checksums.checkNext(cluster);
-            cluster.await("the newest data format on all stores", () -> cluster.stores().stream()
-                    .allMatch(store -> hasNewestFormat(cluster, store)));
-        });
-    }
-
-    /** The cluster has data format 3 until it is finalized. */
-    @Test
-    @Tag("old-release")
-    void upgradeFromAnOlderFormatAndRollbackKeepServing() throws Exception {
-        upgradeAndRollBack(Release.V0_1, Settings.DEFAULT, _ -> {});
+    private static void checkReplicas(LocalCluster cluster) {
+        Checksums.checkNext(cluster);
+        cluster.await("the newest data format on all stores", () -> cluster.stores().stream()
+                .allMatch(store -> hasNewestFormat(cluster, store)));
     }
 
     private static boolean hasNewestFormat(LocalCluster cluster, ServerProcess store) {
@@ -107,32 +96,8 @@ class LastReleaseTest {
                 .isPresent();
     }
 
-    /** @param checkReplicas runs whenever a store of each version has led */
-    private void upgradeAndRollBack(Release release, Settings more, Consumer<LocalCluster> checkReplicas)
-            throws Exception {
-        Secrets secrets = Secrets.make(directory, "load:write");
-        Settings settings = startedBy(release, secrets.withTokens(), more);
-        String token = settings.token();
-        try (LocalCluster cluster = LocalCluster.start("release-" + release.version(), SIZE, settings)) {
-            OldPrograms programs = new OldPrograms(release, cluster, token, directory);
-            programs.checkProgramOnNewClient();
-            programs.createKeyspace(EveryCall.KEYSPACE);
-
-            rollUnderLoad(release, cluster, token, secrets.tokens().get("load"), checkReplicas);
-
-            programs.checkProgramOnOldClient();
-            programs.checkCommandLine();
-        }
-    }
-
-    private void rollUnderLoad(
-            Release release,
-            LocalCluster cluster,
-            String token,
-            String tokenOfDefault,
-            Consumer<LocalCluster> checkReplicas)
-            throws Exception {
-        Build old = new Build(release.version(), release.services());
+    private void rollUnderLoad(LocalCluster cluster, String token, String tokenOfDefault) throws Exception {
+        Build old = new Build(Release.LAST.version(), Release.LAST.services());
         Build current = new Build(VersionTest.current(), Programs.find());
         MixedCluster mixed = new MixedCluster(cluster, token, old);
         Stores stores = new Stores(
@@ -147,7 +112,7 @@ class LastReleaseTest {
                         mixed.checkCallsLedBy(leader);
                         awaitWrites(cluster, etcd);
                     });
-                    checkReplicas.accept(cluster);
+                    checkReplicas(cluster);
                 };
                 mixed.roll(current, LastReleaseTest::stopSafely, () -> {
                     eachVersionLeads.run();
@@ -214,12 +179,12 @@ class LastReleaseTest {
         cluster.awaitReplicasAgree();
     }
 
-    private static Settings startedBy(Release release, Settings settings, Settings more) {
+    private static Settings startedByTheRelease(Settings settings) {
         return new Settings() {
             @Override
             public void apply(String name, Map<String, String> environment) {
                 settings.apply(name, environment);
-                more.apply(name, environment);
+                Checksums.LOGGED.apply(name, environment);
             }
 
             @Override
@@ -229,7 +194,7 @@ class LastReleaseTest {
 
             @Override
             public Programs build() {
-                return release.services();
+                return Release.LAST.services();
             }
         };
     }

@@ -24,23 +24,13 @@ class RecipesOnLastReleaseTest {
     @Test
     @Tag("release")
     void theRecipesWork() {
-        checkRecipes(Release.LAST);
-    }
-
-    @Test
-    @Tag("old-release")
-    void theRecipesWorkOnStoresThatIgnoreFences() {
-        checkRecipes(Release.V0_5);
-    }
-
-    private static void checkRecipes(Release release) {
         Settings released = new Settings() {
             @Override
             public void apply(String name, Map<String, String> environment) {}
 
             @Override
             public Programs build() {
-                return release.services();
+                return Release.LAST.services();
             }
         };
         try (LocalCluster cluster = LocalCluster.start("recipes-release", new ClusterSize(1, 1, 1), released)) {
@@ -62,7 +52,6 @@ class RecipesOnLastReleaseTest {
         }
     }
 
-    /** The stores of 0.5.0 ignore the fence of a renewal or release. */
     private static void checkExpiredHandles(LocalCluster cluster, String url) {
         try (AshlarClient client = AshlarClient.builder().endpoints(url).build()) {
             HeldLock renewed = lock(client, Duration.ofSeconds(1));

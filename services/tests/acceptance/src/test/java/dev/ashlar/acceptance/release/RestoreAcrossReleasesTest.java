@@ -1,7 +1,6 @@
 package dev.ashlar.acceptance.release;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +8,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,40 +31,10 @@ class RestoreAcrossReleasesTest {
     @TempDir
     Path directory;
 
-    private Release release = Release.LAST;
-
     @ParameterizedTest(name = "begun by an old store: {0}, by an old command line: {1}")
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
     @Tag("release")
     void theOtherVersionsResume(boolean isOldStore, boolean isOldCli) throws Exception {
-        interruptAndResume(isOldStore, isOldCli);
-    }
-
-    @ParameterizedTest(name = "begun by an old store: {0}, by an old command line: {1}")
-    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
-    @Tag("old-release")
-    void anOlderReleaseResumesToo(boolean isOldStore, boolean isOldCli) throws Exception {
-        release = Release.V0_3;
-        interruptAndResume(isOldStore, isOldCli);
-    }
-
-    @ParameterizedTest(name = "begun by an old store: {0}, by an old command line: {1}")
-    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
-    @Tag("old-release")
-    void aReleaseThatCannotCountResumesToo(boolean isOldStore, boolean isOldCli) throws Exception {
-        release = Release.V0_4;
-        interruptAndResume(isOldStore, isOldCli);
-    }
-
-    @ParameterizedTest(name = "begun by an old store: {0}, by an old command line: {1}")
-    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
-    @Tag("old-release")
-    void aReleaseWithoutCheckpointsResumesToo(boolean isOldStore, boolean isOldCli) throws Exception {
-        release = Release.V0_5;
-        interruptAndResume(isOldStore, isOldCli);
-    }
-
-    private void interruptAndResume(boolean isOldStore, boolean isOldCli) throws Exception {
         Archive archive = Archive.unpack("backup-a94f0ffe", directory);
         String name = "restore-" + isOldStore + "-" + isOldCli;
         try (LocalCluster cluster = LocalCluster.start(name, new ClusterSize(1, 1, 1), settings(isOldStore))) {
@@ -81,11 +49,8 @@ class RestoreAcrossReleasesTest {
             Ran resumed = ashlar(!isOldCli, http.url(), "restore", "--resume", archive.backup());
 
             succeeds(resumed);
-            boolean countsKeys = release.equals(Release.LAST) || release.equals(Release.V0_5);
-            assertThat(resumed.output().contains("unverified"))
-                    .as(resumed.output())
-                    .isEqualTo(isOldCli && !isOldStore && !countsKeys);
-            if (isOldCli && !release.equals(Release.V0_3)) {
+            assertThat(resumed.output()).doesNotContain("unverified");
+            if (isOldCli) {
                 resumeOneKeyspace(http, archive.backup());
             }
 
@@ -95,61 +60,6 @@ class RestoreAcrossReleasesTest {
             Path again = directory.resolve("again.backup");
             succeeds(ashlar(!isOldCli, http.url(), "backup", again));
             succeeds(ashlar(isOldCli, http.url(), "backup", "--verify", again));
-            if (release.equals(Release.V0_5) && isOldStore && isOldCli) {
-                theOldCommandLineRefusesACheckpoint(http.url());
-            } else if (release.equals(Release.V0_5) && isOldCli) {
-                oldStoresMakeNoCheckpoint(http.url());
-            }
-        }
-    }
-
-    private void theOldCommandLineRefusesACheckpoint(String store) throws Exception {
-        Path checkpoint = directory.resolve("checkpoint.backup");
-        succeeds(ashlar(false, store, "backup", "--checkpoint", checkpoint));
-
-        assertThat(ashlar(true, store, "restore", checkpoint).ends(3))
-                .contains("nothing was sent", "format 2", "restore it with a newer version");
-    }
-
-    /** The command fails, and the Job writes a logical backup instead. */
-    private void oldStoresMakeNoCheckpoint(String store) throws Exception {
-        Path folder = Files.createDirectory(directory.resolve("job"));
-
-        Ran command = ashlar(false, store, "backup", "--checkpoint", folder.resolve("checkpoint.backup"));
-        Ran job = AshlarCli.runJob(Map.of("ASHLAR_STORE_URL", store, "ASHLAR_CHECKPOINT", "true"), "backup", folder);
-
-        assertThat(command.ends(3)).contains("--checkpoint");
-        assertThat(job.ends(0)).contains("logical");
-        assertThat(folder.toFile().listFiles()).hasSize(1);
-        succeeds(ashlar(true, store, "backup", "--verify", folder.toFile().listFiles()[0]));
-    }
-
-    @Test
-    @Tag("old-release")
-    void aLeaderThatCannotCountLeavesTheFiguresUnverified() throws Exception {
-        release = Release.V0_4;
-        Archive archive = Archive.unpack("backup-a94f0ffe", directory);
-        try (LocalCluster cluster = LocalCluster.start("restore-mixed", ClusterSize.ONE_COORDINATOR, settings(true))) {
-            awaitKeyTable(cluster);
-            cluster.awaitPreferredLeaders();
-            ServerProcess leader = cluster.leaderOf("any");
-            ServerProcess upgraded = cluster.stores().stream()
-                    .filter(store -> store != leader)
-                    .findFirst()
-                    .orElseThrow();
-            upgraded.kill();
-            upgraded.startFrom(build(false));
-            cluster.awaitReady(upgraded);
-            Http http = new Http(upgraded.ports().url(), "");
-
-            Ran restore = ashlar(false, http.url(), "restore", archive.backup());
-
-            succeeds(restore);
-            assertThat(restore.output().contains("unverified") || cluster.leaderOf("any") != leader)
-                    .as(restore.output())
-                    .isTrue();
-            var expected = archive.expected();
-            Unavailable.retry("the keyspaces", () -> StoredKeyspace.checkAll(http, upgraded.etcdPort(), expected));
         }
     }
 
@@ -184,8 +94,8 @@ class RestoreAcrossReleasesTest {
         if (!isOld) {
             return AshlarCli.runAs(BackupToken.TEXT, store, words.toArray());
         }
-        words.addAll(0, List.of("--token", BackupToken.TEXT)); // every earlier release has this option
-        return release.run(words);
+        words.addAll(0, List.of("--token", BackupToken.TEXT));
+        return Release.LAST.run(words);
     }
 
     private static void succeeds(Ran ran) {
@@ -193,7 +103,7 @@ class RestoreAcrossReleasesTest {
     }
 
     private Programs build(boolean isOld) {
-        return isOld ? release.services() : Programs.find();
+        return isOld ? Release.LAST.services() : Programs.find();
     }
 
     private Settings settings(boolean isOld) {

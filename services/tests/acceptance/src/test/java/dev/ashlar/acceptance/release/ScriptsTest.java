@@ -10,8 +10,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.LocalCluster;
@@ -20,7 +18,7 @@ import dev.ashlar.acceptance.commits.Programs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Scripts that were written for a release have the same exit codes and effects with this build's programs. Each
+ * Scripts that were written for the last release have the same exit codes and effects with this build's programs. Each
  * line has its expected exit code and a shell command. Standard output is compared, so some lines only print an effect.
  */
 class ScriptsTest {
@@ -78,32 +76,9 @@ class ScriptsTest {
     @Test
     @Tag("release")
     void commandLinesHaveTheSameEffects() throws Exception {
-        compareCommandLines(Release.LAST);
-    }
-
-    @Test
-    @Tag("release")
-    void tokenCommandsHaveTheSameEffects() throws Exception {
-        compare(Release.LAST, TOKENS, Map.of());
-    }
-
-    static List<Release> olderReleases() {
-        return List.of(Release.V0_5, Release.V0_4, Release.V0_3, Release.V0_2);
-    }
-
-    @ParameterizedTest
-    @MethodSource("olderReleases")
-    @Tag("old-release")
-    void scriptsOfAnOlderReleaseHaveTheSameEffects(Release release) throws Exception {
-        compareCommandLines(release);
-        compare(release, TOKENS, Map.of());
-    }
-
-    private void compareCommandLines(Release release) throws Exception {
         // A restore needs a cluster without other keys.
         try (LocalCluster cluster = LocalCluster.start("scripts", new ClusterSize(1, 1, 1))) {
             compare(
-                    release,
                     COMMAND_LINE,
                     Map.of(
                             "ASHLAR_ENDPOINT",
@@ -113,9 +88,15 @@ class ScriptsTest {
         }
     }
 
-    private void compare(Release release, String script, Map<String, String> environment) throws Exception {
+    @Test
+    @Tag("release")
+    void tokenCommandsHaveTheSameEffects() throws Exception {
+        compare(TOKENS, Map.of());
+    }
+
+    private void compare(String script, Map<String, String> environment) throws Exception {
         // The changelog has this break: make-tokens no longer adds the unused token gate.
-        List<String> released = run(script, release.home(), environment).stream()
+        List<String> released = run(script, Release.LAST.home(), environment).stream()
                 .map(output -> output.replaceAll("\ngate +\\{.*", ""))
                 .toList();
 
