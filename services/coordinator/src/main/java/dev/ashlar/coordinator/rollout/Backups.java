@@ -2,7 +2,7 @@ package dev.ashlar.coordinator.rollout;
 
 import java.io.IOException;
 import java.net.URLEncoder;
-import java.time.Duration;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,10 +22,6 @@ record Backups(BackupStatus status, List<String> warnings) {
 
     private static final int PAGE_JOBS = 50;
     private static final int PAGES_MAX = 20;
-    private static final long DELAY_S_MIN = 300;
-
-    /** Covers a slow backup on the day that daylight saving time ends. */
-    private static final long DELAY_S_MAX = 7_200;
 
     static Backups read(Resources resources, Instant now) throws InterruptedException {
         try {
@@ -68,12 +64,18 @@ record Backups(BackupStatus status, List<String> warnings) {
         newestJob.flatMap(job -> failure(job, succeeded)).ifPresent(warnings::add);
 
         Instant since = succeeded.equals(Instant.EPOCH) ? created : succeeded;
-        long intervalS = interval(cronJob.at("/spec/schedule").asText()).toSeconds();
-        if (now.isAfter(since.plusSeconds(intervalS + Math.clamp(intervalS, DELAY_S_MIN, DELAY_S_MAX)))) {
-            warnings.add("backup_overdue: no backup has succeeded since " + since + ". "
-                    + (cronJob.at("/spec/suspend").asBoolean()
-                            ? "The CronJob backup is suspended; resume it"
-                            : "See the events and the Jobs of the CronJob backup"));
+        String schedule = cronJob.at("/spec/schedule").asText();
+        try {
+            if (now.isAfter(BackupSchedule.deadline(
+                    schedule, cronJob.at("/spec/timeZone").asText(""), since))) {
+                warnings.add("backup_overdue: no backup has succeeded since " + since + ". "
+                        + (cronJob.at("/spec/suspend").asBoolean()
+                                ? "The CronJob backup is suspended; resume it"
+                                : "See the events and the Jobs of the CronJob backup"));
+            }
+        } catch (IllegalArgumentException | DateTimeException unusable) {
+            warnings.add("backup_unknown: the schedule '" + schedule + "' of the CronJob backup gives no time for the"
+                    + " next backup (" + unusable.getMessage() + "). Change the schedule");
         }
         return new Backups(new BackupStatus(created.toEpochMilli(), succeeded.toEpochMilli()), List.copyOf(warnings));
     }
@@ -87,25 +89,6 @@ record Backups(BackupStatus status, List<String> warnings) {
                 .map(failedAt -> "backup_failed: the newest backup, or its copy to the bucket, failed at " + failedAt
                         + ". See `kubectl -n " + job.at("/metadata/namespace").asText() + " logs job/" + name
                         + " -c backup`");
-    }
-
-    /** An upper bound of the time between two runs, from the coarsest field that the schedule restricts. */
-    static Duration interval(String schedule) {
-        return switch (schedule.strip().replace('?', '*').replaceAll("\\s+", " ")) {
-            case "* * * * *" -> Duration.ofMinutes(1);
-            case String text when text.matches("\\*/\\d\\d?( \\*){4}") -> Duration.ofMinutes(step(text));
-            case String text when text.matches("@hourly|\\S+( \\*){4}") -> Duration.ofHours(1);
-            case String text when text.matches("\\S+ \\*/\\d\\d?( \\*){3}") -> Duration.ofHours(step(text));
-            case String text when text.matches("@daily|@midnight|.*( \\*){3}") -> Duration.ofDays(1);
-            case String text when text.matches("@weekly|.* \\* \\* \\S+") -> Duration.ofDays(7);
-            case String text when text.matches(".* \\*/\\d\\d? \\* \\*") -> Duration.ofDays(step(text));
-            case String text when text.matches("@monthly|.* \\* \\S+") -> Duration.ofDays(31);
-            default -> Duration.ofDays(366);
-        };
-    }
-
-    private static int step(String schedule) {
-        return Integer.parseInt(schedule.replaceFirst(".*/(\\d+).*", "$1"));
     }
 
     private static Optional<JsonNode> condition(JsonNode job, String type) {

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.common.cluster.BackupStatus;
 
@@ -97,22 +98,35 @@ class BackupsTest {
                 .contains("more than 1000 Jobs");
     }
 
+    /** The last success is on a Tuesday, or a Friday, and now is Sunday. */
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            * * * * *       | PT1M
-            */15 * * * *    | PT15M
-            5,35 * * * *    | PT1H
-            0 */6 * * *     | PT6H
-            30  2 ? * *     | P1D
-            */5 8-17 * * *  | P1D
-            @daily          | P1D
-            0 3 */2 * *     | P2D
-            0 3 * * MON-FRI | P7D
-            0 3 1,15 * *    | P31D
-            0 3 1 */3 *     | P366D
-            """)
-    void theIntervalIsNeverShorterThanThatOfTheSchedule(String schedule, Duration interval) {
-        assertThat(Backups.interval(schedule)).isEqualTo(interval);
+    @CsvSource({"128, true", "56, false"})
+    void aScheduleOfWeekdaysIsOverdueAfterAMissedDayButNotOverTheWeekend(int succeeded, boolean overdue)
+            throws Exception {
+        api.others.put("backup", cronJob(999, succeeded).replace("30 2 * * *", "0 3 * * 1-5"));
+
+        assertThat(Backups.read(api.resources, NOW).warnings()).hasSize(overdue ? 1 : 0);
+    }
+
+    @Test
+    void theTimeZoneOfTheCronJobCounts() throws Exception {
+        api.others.put("backup", cronJob(99, 20).replace("\"suspend", "\"timeZone\": \"Asia/Tokyo\", \"suspend"));
+
+        assertThat(Backups.read(api.resources, NOW).warnings())
+                .singleElement()
+                .asString()
+                .startsWith("backup_overdue");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0 3 31 2 *", "@every 1.5h", "TZ=Nowhere 0 3 * * *", ""})
+    void aScheduleWithoutANextRunIsReported(String schedule) throws Exception {
+        api.others.put("backup", cronJob(99, 1).replace("30 2 * * *", schedule));
+
+        Backups backups = Backups.read(api.resources, NOW);
+
+        assertThat(backups.warnings()).singleElement().asString().startsWith("backup_unknown: the schedule");
+        assertThat(backups.status()).isNotEqualTo(BackupStatus.NONE);
     }
 
     private static String cronJob(int created, Integer succeeded) {
