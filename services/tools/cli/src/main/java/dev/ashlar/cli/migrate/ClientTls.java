@@ -1,9 +1,8 @@
 package dev.ashlar.cli.migrate;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.math.BigInteger;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,16 +14,18 @@ import java.security.PublicKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Arrays;
-import java.util.Base64;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.util.io.pem.PemObject;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
@@ -35,13 +36,6 @@ import dev.ashlar.client.http.Tls;
  * TLS settings for connecting to etcd: the trusted CA and the client certificate, from the same PEM files as etcdctl.
  */
 record ClientTls(SSLContext context, X509TrustManager trust) {
-    private static final Pattern KEY =
-            Pattern.compile("-----BEGIN (RSA |EC )?PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END");
-
-    private static final int SEQUENCE = 0x30;
-    private static final int OCTET_STRING = 0x04;
-    private static final byte[] VERSION_0 = {0x02, 1, 0};
-
     /**
      * Loads the PEM files. An empty {@code caFile} selects the system's CAs, and an empty {@code certificateFile} means
      * no client certificate.
@@ -90,43 +84,44 @@ record ClientTls(SSLContext context, X509TrustManager trust) {
     }
 
     /**
-     * Reads a PEM private key. The JDK supports only PKCS #8, but kubeadm writes PKCS #1, and k3s and cfssl write SEC
-     * 1. Those are converted by wrapping them with the algorithm identifier from the public key.
+     * Reads the first private key of a PEM file. The JDK supports only PKCS #8, but kubeadm writes PKCS #1, and k3s and
+     * cfssl write SEC 1. Those get their algorithm from the public key, since SEC 1 need not name the curve.
      */
     static PrivateKey privateKey(Path file, PublicKey publicKey) throws IOException, GeneralSecurityException {
-        Matcher pem = KEY.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
-        if (!pem.find()) {
-            throw unusable(file + " holds no private key in PEM without a passphrase");
+        // The parser finds a boundary only on a line of its own: not indented, or after a byte order mark.
+        String pem = Files.readString(file, StandardCharsets.ISO_8859_1)
+                .replaceAll("-----(BEGIN|END) [A-Z0-9 ]+-----", "\n$0\n");
+        PrivateKeyInfo key;
+        try (PEMParser parser = new KeyParser(pem)) {
+            key = switch (parser.readObject()) {
+                case PrivateKeyInfo pkcs8 -> pkcs8;
+                case PEMKeyPair pair ->
+                    new PrivateKeyInfo(
+                            SubjectPublicKeyInfo.getInstance(publicKey.getEncoded())
+                                    .getAlgorithm(),
+                            pair.getPrivateKeyInfo().parsePrivateKey());
+                case null, default -> throw unusable(file + " holds no private key in PEM without a passphrase");
+            };
+        } catch (IOException malformed) {
+            throw unusable(file + " holds a malformed private key: " + malformed.getMessage());
         }
-        byte[] key = Base64.getMimeDecoder().decode(pem.group(2));
-        if (pem.group(1) != null) {
-            key = der(SEQUENCE, joined(VERSION_0, algorithmOf(publicKey), der(OCTET_STRING, key)));
-        }
-        return KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(key));
+        return KeyFactory.getInstance(publicKey.getAlgorithm())
+                .generatePrivate(new PKCS8EncodedKeySpec(key.getEncoded()));
     }
 
-    /**
-     * Returns a public key's DER algorithm identifier, the first element of its {@code SubjectPublicKeyInfo}. For RSA
-     * and named curves it is shorter than 128 bytes, so its length takes one byte.
-     */
-    private static byte[] algorithmOf(PublicKey key) {
-        byte[] info = key.getEncoded();
-        int from = info[1] < 0 ? 2 + (info[1] & 0x7f) : 2;
-        return Arrays.copyOfRange(info, from, from + 2 + info[from + 1]);
-    }
-
-    private static byte[] der(int tag, byte[] content) {
-        if (content.length < 0x80) {
-            return joined(new byte[] {(byte) tag, (byte) content.length}, content);
+    /** Parser that skips every block but private keys, such as certificates and parameters. */
+    private static final class KeyParser extends PEMParser {
+        KeyParser(String pem) {
+            super(new StringReader(pem));
         }
-        byte[] signed = BigInteger.valueOf(content.length).toByteArray();
-        byte[] length = Arrays.copyOfRange(signed, signed[0] == 0 ? 1 : 0, signed.length);
-        return joined(new byte[] {(byte) tag, (byte) (0x80 | length.length)}, length, content);
-    }
 
-    private static byte[] joined(byte[]... parts) {
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
-        Arrays.stream(parts).forEach(all::writeBytes);
-        return all.toByteArray();
+        @Override
+        public PemObject readPemObject() throws IOException {
+            PemObject block;
+            do {
+                block = super.readPemObject();
+            } while (block != null && !block.getType().endsWith("PRIVATE KEY"));
+            return block;
+        }
     }
 }
