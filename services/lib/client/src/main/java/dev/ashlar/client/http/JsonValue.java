@@ -1,6 +1,8 @@
 package dev.ashlar.client.http;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,6 +12,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.common.error.ControlCharacters;
 
@@ -18,14 +25,22 @@ import dev.ashlar.common.error.ControlCharacters;
  * missing field. Reading a value as another type gives the empty string, 0 or false, as reading a field that a newer or
  * older server omits does.
  *
- * <p>This class replaces a JSON library, whose initialization takes longer than most calls of the command line.
+ * <p>Only Jackson's streaming parser is used, which needs no reflection in a native image.
  */
 public final class JsonValue implements Iterable<JsonValue> {
     /** A number as it was written: no digit is lost. */
-    record Digits(String text) {}
+    private record Digits(String text) {}
 
     /** The value of a missing field. */
     public static final JsonValue NOTHING = new JsonValue(Kind.NOTHING);
+
+    private static final int DEPTH_MAX = 64;
+
+    /**
+     * Jackson's default limit for a string is several times the largest value in base64. The limits are not set here,
+     * since a program may manage a Jackson from before 2.15, which has no such settings.
+     */
+    private static final JsonFactory PARSERS = new JsonFactory();
 
     private enum Kind {
         NOTHING
@@ -33,7 +48,7 @@ public final class JsonValue implements Iterable<JsonValue> {
 
     private final Object value;
 
-    JsonValue(Object value) {
+    private JsonValue(Object value) {
         this.value = value;
     }
 
@@ -41,7 +56,63 @@ public final class JsonValue implements Iterable<JsonValue> {
      * Parses one JSON value. Invalid JSON causes an {@link IOException}, which names the position of a syntax error.
      */
     public static JsonValue parse(byte[] json) throws IOException {
-        return new JsonReader(json).document();
+        // Given bytes, Jackson would guess the encoding, and accept some sequences that are not UTF-8.
+        try (JsonParser parser = PARSERS.createParser(StandardCharsets.UTF_8
+                .newDecoder()
+                .decode(ByteBuffer.wrap(json))
+                .toString())) {
+            parser.nextToken();
+            JsonValue value = read(parser, 0);
+            if (parser.nextToken() != null) {
+                throw new IOException("it has more than one value");
+            }
+            return value;
+        } catch (CharacterCodingException notText) {
+            throw new IOException("it is not UTF-8");
+        } catch (JsonParseException malformed) {
+            // Jackson's message quotes the input, which may be a secret.
+            throw new IOException(
+                    "it is malformed near character " + (malformed.getLocation().getCharOffset() + 1));
+        }
+    }
+
+    /** Reads the value that begins with the parser's current token. */
+    private static JsonValue read(JsonParser parser, int depth) throws IOException {
+        if (depth > DEPTH_MAX) {
+            throw new IOException("it has more than " + DEPTH_MAX + " levels");
+        }
+        if (!parser.hasCurrentToken()) {
+            throw new IOException("it is empty");
+        }
+        return new JsonValue(
+                switch (parser.currentToken()) {
+                    case START_OBJECT -> readFields(parser, depth + 1);
+                    case START_ARRAY -> readItems(parser, depth + 1);
+                    case VALUE_STRING -> parser.getText();
+                    case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
+                    case VALUE_NULL -> null;
+                    default -> new Digits(parser.getText());
+                });
+    }
+
+    private static Map<String, JsonValue> readFields(JsonParser parser, int depth) throws IOException {
+        Map<String, JsonValue> fields = new LinkedHashMap<>();
+        while (parser.nextToken() != JsonToken.END_OBJECT) {
+            String name = parser.getText();
+            parser.nextToken();
+            if (fields.put(name, read(parser, depth)) != null) {
+                throw new IOException("the field " + name + " occurs twice");
+            }
+        }
+        return fields;
+    }
+
+    private static List<JsonValue> readItems(JsonParser parser, int depth) throws IOException {
+        List<JsonValue> items = new ArrayList<>();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+            items.add(read(parser, depth));
+        }
+        return items;
     }
 
     /**

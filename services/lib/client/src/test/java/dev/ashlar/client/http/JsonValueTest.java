@@ -2,11 +2,15 @@ package dev.ashlar.client.http;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.ashlar.common.Limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -57,6 +61,9 @@ class JsonValueTest {
                 "\"\\u12g4\"",
                 "\"\\u٠٠٤١\"",
                 "1 2",
+                "[1",
+                "{\"a\":",
+                "]",
                 "{\"a\":1,\"a\":2}",
                 "<html>"
             })
@@ -69,6 +76,24 @@ class JsonValueTest {
         assertThatThrownBy(() -> JsonValue.parse(new byte[] {'"', (byte) 0xff, '"'}))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("UTF-8");
+    }
+
+    @Test
+    void theLargestValueIsWithinTheLimitsOfTheParser() throws IOException {
+        String value = Base64.getEncoder().encodeToString(new byte[Limits.STORED_VALUE_BYTES_MAX]);
+        String item = "{\"value\":\"" + value + "\"}";
+
+        JsonValue page = parse("[" + String.join(",", Collections.nCopies(16, item)) + "]");
+
+        assertThat(page)
+                .hasSize(16)
+                .allMatch(read -> read.path("value").asText().equals(value));
+    }
+
+    @Test
+    void anErrorNamesThePositionAndQuotesNothing() {
+        assertThatThrownBy(() -> parse("{\"token\": secret}"))
+                .hasMessageMatching("it is malformed near character 1\\d");
     }
 
     @Test
