@@ -30,7 +30,6 @@ public final class AshlarClientBuilder {
     private Optional<HttpClient> httpClient = Optional.empty();
     private boolean toLeaders = true;
     private boolean patient = true;
-    private boolean brief;
     private boolean gather = true;
     private Runnable onFailedAttempt = () -> {};
 
@@ -116,16 +115,6 @@ public final class AshlarClientBuilder {
     }
 
     /**
-     * Opens a connection for each call, which starts faster, and does not retry while no store can be reached.
-     *
-     * @hidden for the command line
-     */
-    public AshlarClientBuilder brief(boolean fewCalls) {
-        brief = fewCalls;
-        return this;
-    }
-
-    /**
      * Sets a listener that runs after each attempt that has failed in a way that allows a retry.
      *
      * @hidden for the command line
@@ -176,7 +165,7 @@ public final class AshlarClientBuilder {
                     "httpClient excludes authority and trust: give the SSLContext to that HttpClient");
         }
         SharedHttp http = new SharedHttp(made, httpClient);
-        ApiClient api = brief ? ApiClient.brief(made) : ApiClient.sharing(http, made, patient);
+        ApiClient api = ApiClient.sharing(http, made, patient);
         api.onFailedAttempt(onFailedAttempt);
         return new AshlarClient(new Sender(http, made, api, toLeaders, gather));
     }

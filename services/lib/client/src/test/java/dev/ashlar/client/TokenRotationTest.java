@@ -37,11 +37,10 @@ class TokenRotationTest {
         store.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aNewTokenIsUsedWhileTheOldOneIsStillValid(boolean brief) {
+    @Test
+    void aNewTokenIsUsedWhileTheOldOneIsStillValid() {
         store.answers(200, "v");
-        try (AshlarClient client = builder("old\n").brief(brief).build()) {
+        try (AshlarClient client = builder("old\n").build()) {
             write("new\n");
 
             await().atMost(LONG).until(() -> client.get("k").isPresent() && tokens().contains("Bearer new"));
@@ -58,12 +57,11 @@ class TokenRotationTest {
         assertThat(tokens()).containsExactly("Bearer old", "Bearer new");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theLongestTokenIsSentWhole(boolean brief) {
+    @Test
+    void theLongestTokenIsSentWhole() {
         store.answers(200, "v");
         String token = "x".repeat(8_192);
-        try (AshlarClient client = builder(token).brief(brief).build()) {
+        try (AshlarClient client = builder(token).build()) {
             client.get("k");
         }
 

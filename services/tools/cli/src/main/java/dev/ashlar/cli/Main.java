@@ -94,7 +94,7 @@ public final class Main {
         }
         Given given = parsed.given();
         Session session = new Session(terminal, parsed.common(), command.usesKeyspace());
-        try {
+        try (session) {
             return command.run(session, given);
         } catch (AshlarException failed) {
             if (failed.status() == 401 && session.withholdsToken()) {

@@ -1,6 +1,7 @@
 package dev.ashlar.cli;
 
 import java.net.URI;
+import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +22,7 @@ import dev.ashlar.client.http.Connection;
 import dev.ashlar.client.http.Endpoints;
 import dev.ashlar.client.http.EventStream;
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.client.http.SharedHttp;
 import dev.ashlar.client.http.Tls;
 import dev.ashlar.client.http.TokenFile;
 import dev.ashlar.client.http.TokenSource;
@@ -31,7 +33,7 @@ import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
 /** One invocation of the command line: its global options, and the clients through which it reaches the cluster. */
-public final class Session {
+public final class Session implements AutoCloseable {
     private static final String DEFAULT_ENDPOINT = "http://127.0.0.1:8080";
     private static final String DEFAULT_COORDINATOR = "http://127.0.0.1:8180";
     private static final long TIMEOUT_MS_MIN = 1_000;
@@ -53,6 +55,9 @@ public final class Session {
 
     /** Null until a token file or command has given a token. All clients of the invocation share that token. */
     private TokenSource tokens;
+
+    /** The HTTP client that the clients of this invocation share. Null until a command needs one. */
+    private HttpClient http;
 
     /** Reads the global options. If {@code usesKeyspace} is false, passing {@code --keyspace} is a usage error. */
     Session(Terminal terminal, Given given, boolean usesKeyspace) {
@@ -231,10 +236,12 @@ public final class Session {
 
     /** Creates a Java client for the stores. It skips leader discovery, which does not pay off for a single call. */
     public AshlarClient client() {
+        Connection connection = connection(endpoints());
         return AshlarClient.builder()
-                .connection(connection(endpoints()))
+                .httpClient(http(connection))
+                .connection(connection.withoutTrust())
                 .toLeaders(false)
-                .brief(true)
+                .patient(false)
                 .build();
     }
 
@@ -251,15 +258,34 @@ public final class Session {
 
     /** Creates a low-level client for raw calls to the stores' HTTP API. */
     public ApiClient stores() {
-        return ApiClient.brief(connection(endpoints()));
+        return sharing(connection(endpoints()));
     }
 
     /** Creates a low-level client for specific servers, with the shorter of {@code timeoutMs} and {@code --timeout}. */
     public ApiClient servers(List<URI> servers, long timeoutMs) {
-        return ApiClient.brief(connection(servers, Math.min(timeoutMs, timeoutMs())));
+        return sharing(connection(servers, Math.min(timeoutMs, timeoutMs())));
     }
 
-    /** Creates a low-level client for many concurrent calls to the stores. It keeps its connections open. */
+    private ApiClient sharing(Connection connection) {
+        return ApiClient.sharing(new SharedHttp(connection, Optional.of(http(connection))), connection, false);
+    }
+
+    private synchronized HttpClient http(Connection connection) {
+        if (http == null) {
+            http = connection.newHttp();
+        }
+        return http;
+    }
+
+    /** Closes the shared connections. A JVM that exits would otherwise wait 0.3 s for the thread that polls them. */
+    @Override
+    public synchronized void close() {
+        if (http != null) {
+            http.shutdownNow();
+        }
+    }
+
+    /** Creates a low-level client for the stores with connections of its own. Closing it aborts the calls in flight. */
     public ApiClient busyStores() {
         return busyStores(timeoutMs);
     }
@@ -355,7 +381,7 @@ public final class Session {
     }
 
     private ApiClient coordinatorsAt(String list) {
-        return ApiClient.brief(connection(Endpoints.parse(list)));
+        return sharing(connection(Endpoints.parse(list)));
     }
 
     private static ClusterView cluster(ApiClient servers) throws InterruptedException {

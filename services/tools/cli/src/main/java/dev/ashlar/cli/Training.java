@@ -46,9 +46,10 @@ final class Training {
     private static void serve(ServerSocket server) {
         while (true) {
             try (Socket socket = server.accept()) {
-                // This stub server only receives small HTTP requests, so a single read consumes the whole request.
-                int unused = socket.getInputStream().read(new byte[1 << 13]);
+                // Every request gets the same response. The client then closes the connection.
+                int unused = socket.getInputStream().read();
                 socket.getOutputStream().write(RESPONSE);
+                socket.getInputStream().transferTo(OutputStream.nullOutputStream());
             } catch (IOException ended) {
                 return;
             }
@@ -56,7 +57,7 @@ final class Training {
     }
 
     private static byte[] response(String json) {
-        return ("HTTP/1.1 200 OK\r\nETag: \"1\"\r\nAshlar-Revision: 1\r\n"
+        return ("HTTP/1.1 200 OK\r\nETag: \"1\"\r\nAshlar-Revision: 1\r\nConnection: close\r\n"
                         + "Content-Type: application/json\r\nContent-Length: " + json.length()
                         + "\r\n\r\n" + json)
                 .getBytes(StandardCharsets.US_ASCII);

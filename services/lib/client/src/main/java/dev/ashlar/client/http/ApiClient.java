@@ -19,7 +19,7 @@ public final class ApiClient implements AutoCloseable {
 
     private final Connection connection;
     private final boolean patient;
-    private final Transport transport;
+    private final Transport.Pooled transport;
     /** The transport for writes of single keys, which may batch them. */
     private final Transport gathered;
 
@@ -28,11 +28,11 @@ public final class ApiClient implements AutoCloseable {
     private final Map<String, String> commonHeaders = new ConcurrentHashMap<>();
     private volatile Runnable onFailedAttempt = () -> {};
 
-    private ApiClient(Connection connection, boolean patient, Transport transport) {
+    private ApiClient(Connection connection, boolean patient, Transport.Pooled transport) {
         this.connection = connection;
         this.patient = patient;
         this.transport = transport;
-        this.gathered = transport instanceof Transport.Pooled pooled ? new GatheredWrites(pooled) : transport;
+        this.gathered = new GatheredWrites(transport);
     }
 
     /**
@@ -49,14 +49,6 @@ public final class ApiClient implements AutoCloseable {
      */
     public static ApiClient impatient(Connection connection) {
         return new ApiClient(connection, false, pooled(connection));
-    }
-
-    /**
-     * Like {@link #impatient}, for a process that makes a few calls and exits. This client starts in a tenth of the
-     * time, and opens a connection for each call. An interrupt does not end a call.
-     */
-    public static ApiClient brief(Connection connection) {
-        return new ApiClient(connection, false, new OneSocket(connection));
     }
 
     /** Like {@link #patient} or {@link #impatient}, on an HTTP client that has other users. */
@@ -141,14 +133,13 @@ public final class ApiClient implements AutoCloseable {
      */
     public HttpResponse<InputStream> open(URI endpoint, Call call, Duration timeout)
             throws IOException, InterruptedException {
-        Transport.Pooled http = transport instanceof Transport.Pooled own ? own : pooled(connection);
         Optional<String> token = connection.bearer();
-        HttpResponse<InputStream> response = http.open(endpoint, withCommonHeaders(call), timeout);
+        HttpResponse<InputStream> response = transport.open(endpoint, withCommonHeaders(call), timeout);
         if (response.statusCode() != 401 || !connection.hasReplaced(token)) {
             return response;
         }
         response.body().close();
-        return http.open(endpoint, withCommonHeaders(call), timeout);
+        return transport.open(endpoint, withCommonHeaders(call), timeout);
     }
 
     /**
@@ -181,8 +172,7 @@ public final class ApiClient implements AutoCloseable {
 
     /** Sends a stream once, to one server, as the body of a call that has none. */
     public Answer upload(URI endpoint, Call call, InputStream body) throws IOException, InterruptedException {
-        return (transport instanceof Transport.Pooled own ? own : pooled(connection))
-                .upload(endpoint, withCommonHeaders(call), body, STREAM_TIMEOUT);
+        return transport.upload(endpoint, withCommonHeaders(call), body, STREAM_TIMEOUT);
     }
 
     public Connection connection() {

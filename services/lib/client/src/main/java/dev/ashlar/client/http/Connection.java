@@ -72,6 +72,11 @@ public record Connection(
         return new Connection(endpoints, token, trust, timeout, keyspace, Optional.of(source));
     }
 
+    /** The same connection for an HTTP client that has its CAs already. */
+    public Connection withoutTrust() {
+        return new Connection(endpoints, token, Optional.empty(), timeout, keyspace, tokenSource);
+    }
+
     /** The token to send now. */
     Optional<String> bearer() {
         return tokenSource.isPresent() ? Optional.of(tokenSource.get().current()) : token;
@@ -84,7 +89,7 @@ public record Connection(
     }
 
     /**
-     * The path that is sent for a call. Every transport calls this method, so that no call for keys can miss its
+     * The path that is sent for a call. Every request passes this method, so that no call for keys can miss its
      * keyspace.
      */
     String target(String path) {
@@ -106,8 +111,24 @@ public record Connection(
     public HttpRequest.Builder request(URI endpoint, String path) {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(endpoint + target(path))).version(HttpClient.Version.HTTP_1_1);
-        bearer().ifPresent(secret -> request.header("Authorization", "Bearer " + secret));
+        bearer().ifPresent(secret -> header(request, "Authorization", "Bearer " + secret));
         return request;
+    }
+
+    /**
+     * Adds a header, or throws {@code invalid_argument}. The JDK's client would send a letter beyond ASCII as '?', and
+     * its error for a control character quotes the value, which may be a token.
+     */
+    static void header(HttpRequest.Builder request, String name, String value) {
+        for (int i = 0; i < value.length(); i++) {
+            char c = value.charAt(i);
+            if ((c < ' ' && c != '\t') || c > '~') {
+                throw AshlarException.notSent(
+                        ErrorCode.INVALID_ARGUMENT,
+                        name + " cannot hold the character " + (i + 1) + " of what was given");
+            }
+        }
+        request.header(name, value);
     }
 
     /** Returns a description that omits the token. */

@@ -8,7 +8,9 @@ import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLHandshakeException;
 
 import dev.ashlar.client.error.UnreachableException;
@@ -52,7 +54,9 @@ public final class Failures {
             return "no response in time";
         }
         if (failure instanceof ConnectException) {
-            return failure.getCause() instanceof UnresolvedAddressException ? "unknown host" : "connection refused";
+            boolean unresolved = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                    .anyMatch(UnresolvedAddressException.class::isInstance);
+            return unresolved ? "unknown host" : "connection refused";
         }
         return Tls.reason(failure)
                 .orElseGet(() -> failure.getMessage() == null ? "connection broken" : failure.getMessage());

@@ -14,6 +14,7 @@ import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
@@ -25,6 +26,9 @@ import dev.ashlar.common.error.ErrorCode;
 /** TLS for the client: which CAs it trusts, and the error messages for failed connections. */
 public final class Tls {
     static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+
+    /** The first bytes of a TLS alert, which the JDK's client quotes when they arrive in place of a response. */
+    private static final String ALERT = "\u0015\u0003";
 
     private Tls() {}
 
@@ -92,7 +96,8 @@ public final class Tls {
                             : ": " + text;
             return Optional.of("no TLS connection" + advice);
         }
-        if (text.contains("received no bytes") || text.contains("Connection reset")) {
+        if (Stream.of("received no bytes", "Connection reset", "Invalid status line", ALERT)
+                .anyMatch(text::contains)) {
             return Optional.of("connection closed; if the server uses TLS, use https://");
         }
         return Optional.empty();

@@ -3,6 +3,7 @@ package dev.ashlar.client.http;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -11,7 +12,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -26,17 +27,31 @@ interface Transport extends AutoCloseable {
     @Override
     void close();
 
-    /** Transport on the JDK's HTTP client, which pools connections. For long-running programs. */
+    /**
+     * Transport on the JDK's HTTP client, which pools connections, follows no redirect, and repeats only a GET after a
+     * lost connection. {@code HttpURLConnection} starts faster, but either repeats a PUT silently or, in its streaming
+     * mode, drops the body of a 401.
+     */
     record Pooled(SharedHttp.Use http, Connection connection) implements Transport {
-        Pooled(HttpClient given, Connection connection) {
-            this(new SharedHttp(connection, Optional.of(given)).use(), connection);
-        }
-
+        /** The limit of the JDK's client ends with the headers, so the time that is left limits a pause of the body. */
         @Override
         public Answer send(URI endpoint, Call call, Duration limit) throws IOException, InterruptedException {
-            HttpResponse<byte[]> response = http.get().send(request(endpoint, call, limit), BodyHandlers.ofByteArray());
-            AnswerReader.requireOneLength(response.headers().allValues("Content-Length"));
-            return answer(endpoint, response);
+            long endNanos = System.nanoTime() + limit.toNanos();
+            HttpResponse<InputStream> response = http.get()
+                    .send(
+                            request(endpoint, call, limit),
+                            headers -> new BodyStream(Duration.ofNanos(endNanos - System.nanoTime())));
+            try (InputStream body = response.body()) {
+                // The JDK's client accepts these, although the end of the body is unknown (RFC 9112, 6.3).
+                List<String> lengths = response.headers().allValues("Content-Length");
+                if (lengths.stream().anyMatch(length -> length.startsWith("-") || !length.equals(lengths.get(0)))) {
+                    throw new IOException("the response has negative or different Content-Lengths: " + lengths);
+                }
+                return new Answer(endpoint, response.statusCode(), response.headers(), body.readAllBytes());
+            } catch (InterruptedIOException interrupted) {
+                Thread.interrupted();
+                throw new InterruptedException();
+            }
         }
 
         /** Like {@link #send}, but asynchronous. The future completes on a thread of the HTTP client. */
@@ -73,7 +88,7 @@ interface Transport extends AutoCloseable {
             HttpRequest.Builder request = connection
                     .request(endpoint, call.path())
                     .method(call.method(), BodyPublishers.ofInputStream(() -> watched));
-            call.headers().forEach(request::header);
+            call.headers().forEach((name, value) -> Connection.header(request, name, value));
             CompletableFuture<HttpResponse<byte[]>> response =
                     http.get().sendAsync(request.build(), BodyHandlers.ofByteArray());
             try {
@@ -99,7 +114,7 @@ interface Transport extends AutoCloseable {
                     .method(
                             call.method(),
                             call.body().map(BodyPublishers::ofByteArray).orElseGet(BodyPublishers::noBody));
-            call.headers().forEach(request::header);
+            call.headers().forEach((name, value) -> Connection.header(request, name, value));
             return request.build();
         }
 

@@ -1,12 +1,16 @@
 package dev.ashlar.client.http;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -21,6 +25,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.TrustManagerFactory;
 
 import org.junit.jupiter.api.AfterEach;
@@ -28,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.client.error.AshlarException;
@@ -35,12 +41,17 @@ import dev.ashlar.client.error.AshlarException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-class OneSocketTest {
+class TransportTest {
+    private static final Duration LONG = Duration.ofSeconds(60);
+
     private final BlockingQueue<String> asked = new LinkedBlockingQueue<>();
     private ServerSocket server;
     private final CountDownLatch over = new CountDownLatch(1);
     private volatile String answer = "";
     private volatile boolean staysOpen;
+    private volatile boolean discardsBody;
+    /** Requests of each connection that get a success, before one gets {@link #answer}. */
+    private volatile int keptAlive;
 
     @BeforeEach
     void start() throws IOException {
@@ -68,7 +79,8 @@ class OneSocketTest {
         assertThat(got.revision()).isEqualTo(7);
         assertThat(got.body()).isEqualTo("ok".getBytes(StandardCharsets.US_ASCII));
         assertThat(asked.take())
-                .startsWith("PUT /v1/kv/a?x=1 HTTP/1.1\r\nHost: 127.0.0.1:" + server.getLocalPort() + "\r\n")
+                .startsWith("PUT /v1/kv/a?x=1 HTTP/1.1\r\n")
+                .contains("\r\nHost: 127.0.0.1:" + server.getLocalPort() + "\r\n")
                 .contains("\r\nContent-Length: 1\r\n", "\r\nAuthorization: Bearer t\r\n", "\r\nX-A: b\r\n")
                 .endsWith("\r\n\r\nv");
     }
@@ -81,8 +93,7 @@ class OneSocketTest {
                 + "abc\r\n"
                 + "A;x=y\r\n"
                 + "0123456789\r\n"
-                + "0\r\n"
-                + "T: 1\r\n\r\n";
+                + "0\r\n\r\n";
 
         assertThat(send(Call.get("/")).body()).isEqualTo("abc0123456789".getBytes(StandardCharsets.US_ASCII));
     }
@@ -95,7 +106,7 @@ class OneSocketTest {
                 "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf",
                 "HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n",
                 "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n9\r\nhalf",
-                "HTTP/1.1 200 OK\r\nno header\r\n\r\n",
+                "HTTP/1.1 200 OK\r\nbad name: x\r\n\r\n",
                 "HTTP/1.1 200 OK\r\n"
             })
     void anAnswerThatIsNotWholeIsABrokenConnection(String broken) {
@@ -105,14 +116,10 @@ class OneSocketTest {
     }
 
     @Test
-    void differentLengthsAreAnErrorInBothTransports() {
+    void differentLengthsAreAnError() {
         answer = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\nContent-Length: 5\r\n\r\nwhole";
 
         assertThatThrownBy(() -> send(Call.get("/"))).hasMessageContaining("different Content-Lengths");
-        try (Transport pooled = new Transport.Pooled(connection().newHttp(), connection())) {
-            assertThatThrownBy(() -> pooled.send(uri(), Call.get("/"), Duration.ofSeconds(30)))
-                    .isInstanceOf(IOException.class);
-        }
     }
 
     @ParameterizedTest
@@ -122,38 +129,107 @@ class OneSocketTest {
 
         assertThatThrownBy(() -> send(Call.get("/")))
                 .isInstanceOfSatisfying(IOException.class, broken -> assertThat(Failures.reason(broken))
-                        .isEqualTo("the connection ended in the middle of the response"));
+                        .doesNotContain("TLS"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\u0015\u0003\u0003\u0000\u0002\u0002P", "\u0015\u0003\u0003\u0000\u0002\u0002\n"})
+    void noResponseOrAnAlertIsAHintAtTls(String alert) {
+        answer = alert;
+
+        assertThatThrownBy(() -> send(Call.get("/")))
+                .isInstanceOfSatisfying(IOException.class, broken -> assertThat(Failures.reason(broken))
+                        .contains("use https://"));
     }
 
     @Test
-    void aServerThatHangsIsLeftInTime() {
-        answer = "hang";
+    void anUnknownHostIsNamedThroughTheWrappersOfTheJdk() {
+        Throwable inner = new ConnectException().initCause(new UnresolvedAddressException());
 
-        assertThatThrownBy(() -> new OneSocket(connection()).send(uri(), Call.get("/"), Duration.ofMillis(100)))
-                .isInstanceOf(HttpTimeoutException.class);
+        assertThat(Failures.reason((IOException) new ConnectException().initCause(inner)))
+                .isEqualTo("unknown host");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PUT, 0", "PUT, 1", "POST, 0", "POST, 1", "DELETE, 0", "DELETE, 1"})
+    void aWriteWhoseConnectionIsClosedIsNotSentAgain(String method, int earlierRequests) throws Exception {
+        keptAlive = earlierRequests;
+        Optional<byte[]> body = method.equals("PUT") ? Optional.of(new byte[] {'v'}) : Optional.empty();
+        try (Transport transport = transport(connection())) {
+            for (int i = 0; i < earlierRequests; i++) {
+                assertThat(transport.send(uri(), Call.get("/"), LONG).ok()).isTrue();
+            }
+
+            assertThatThrownBy(() -> transport.send(uri(), new Call(method, "/", Map.of(), body), LONG))
+                    .isInstanceOfSatisfying(IOException.class, lost -> assertThat(Failures.neverArrived(lost))
+                            .isFalse());
+        }
+
+        assertThat(asked).filteredOn(request -> request.startsWith(method)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {307, 401})
+    void aRedirectOrAChallengeIsTheResponse(int status) throws Exception {
+        answer =
+                "HTTP/1.1 " + status + " No\r\nLocation: /b\r\nWWW-Authenticate: Bearer\r\nContent-Length: 2\r\n\r\nno";
+
+        Answer got = send(new Call("PUT", "/a", Map.of(), Optional.of(new byte[] {'v'})));
+
+        assertThat(got.status()).isEqualTo(status);
+        assertThat(got.body()).asString(StandardCharsets.US_ASCII).isEqualTo("no");
+        assertThat(asked).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf"})
+    void aServerThatHangsIsLeftInTime(String sent) {
+        answer = sent;
+        staysOpen = true;
+
+        assertThatThrownBy(() -> send(Call.get("/"), Duration.ofSeconds(1))).isInstanceOf(HttpTimeoutException.class);
     }
 
     @Test
     void aServerThatDoesNotReadIsLeftInTime() {
-        answer = "hang";
+        staysOpen = true;
 
-        assertThatThrownBy(() -> new OneSocket(connection()).send(uri(), longer(), Duration.ofMillis(300)))
-                .isInstanceOf(HttpTimeoutException.class);
+        assertThatThrownBy(() -> send(longer(), Duration.ofMillis(300))).isInstanceOf(HttpTimeoutException.class);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void anAnswerCountsBeforeTheRequestIsOut(boolean closes) throws Exception {
-        answer = "HTTP/1.1 401 Unauthorized\r\nContent-Length: 2\r\n\r\nno";
-        staysOpen = !closes;
+    /** Like the stores, this server discards the body of a request that it has refused. */
+    @Test
+    void anAnswerCountsBeforeTheRequestIsOut() throws Exception {
+        answer = "HTTP/1.1 401 Unauthorized\r\nConnection: close\r\nContent-Length: 2\r\n\r\nno";
+        discardsBody = true;
 
         assertThat(send(longer()).status()).isEqualTo(401);
+    }
+
+    @Test
+    void aCertificateForAnotherHostIsRefused(@TempDir Path directory) throws Exception {
+        SSLContext tls = selfSigned(directory.resolve("keys.p12"), "dns:other.test");
+        try (ServerSocket listener =
+                        tls.getServerSocketFactory().createServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Transport transport =
+                        transport(new Connection(List.of(uri()), Optional.empty(), Optional.of(tls), LONG))) {
+            Thread.ofVirtual().start(new FutureTask<>(() -> {
+                try (Socket socket = listener.accept()) {
+                    return socket.getInputStream().read();
+                }
+            }));
+            URI uri = URI.create("https://127.0.0.1:" + listener.getLocalPort());
+
+            assertThatThrownBy(() -> transport.send(uri, Call.get("/"), LONG))
+                    .isInstanceOf(SSLHandshakeException.class)
+                    .hasMessageContaining("127.0.0.1");
+        }
     }
 
     /** Regression: the alerts of TLS reached a server that had closed, which ended {@code kubectl port-forward}. */
     @Test
     void nothingIsSentAfterARequestOverTls(@TempDir Path directory) throws Exception {
-        SSLContext tls = selfSigned(directory.resolve("keys.p12"));
+        SSLContext tls = selfSigned(directory.resolve("keys.p12"), "ip:127.0.0.1");
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             FutureTask<Integer> nextByte = new FutureTask<>(() -> {
                 try (Socket plain = listener.accept()) {
@@ -166,22 +242,22 @@ class OneSocketTest {
             });
             Thread.ofVirtual().start(nextByte);
             URI uri = URI.create("https://127.0.0.1:" + listener.getLocalPort());
-            Duration limit = Duration.ofSeconds(60);
 
-            Answer response = new OneSocket(new Connection(List.of(uri), Optional.empty(), Optional.of(tls), limit))
-                    .send(uri, Call.get("/"), limit);
+            try (Transport transport =
+                    transport(new Connection(List.of(uri), Optional.empty(), Optional.of(tls), LONG))) {
+                assertThat(transport.send(uri, Call.get("/"), LONG).status()).isEqualTo(200);
+            }
 
-            assertThat(response.status()).isEqualTo(200);
             assertThat(nextByte.get()).isEqualTo(-1);
         }
     }
 
-    /** A context that has a new certificate for 127.0.0.1, and trusts it. */
-    private static SSLContext selfSigned(Path file) throws Exception {
+    /** A context that has a new certificate for a name, and trusts it. */
+    private static SSLContext selfSigned(Path file, String name) throws Exception {
         String password = "password";
         List<String> command = new ArrayList<>(
                 List.of(System.getProperty("java.home") + "/bin/keytool", "-keystore", file.toString()));
-        String options = "-genkeypair -keyalg EC -dname CN=test -ext san=ip:127.0.0.1 -storepass " + password;
+        String options = "-genkeypair -keyalg EC -dname CN=test -ext san=" + name + " -storepass " + password;
         command.addAll(List.of(options.split(" ")));
         assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
         KeyStore store = KeyStore.getInstance(file.toFile(), password.toCharArray());
@@ -199,16 +275,27 @@ class OneSocketTest {
         return new Call("POST", "/", Map.of(), Optional.of(new byte[32 << 20]));
     }
 
-    @Test
-    void aHeaderCannotSmuggleAnother() {
-        Call call = new Call("PUT", "/", Map.of("Content-Type", "a\r\nX: y"), Optional.of(new byte[0]));
+    @ParameterizedTest
+    @ValueSource(strings = {"a\r\nX: y", "text/é"})
+    void aHeaderThatCannotBeSentAsGivenIsRefused(String value) {
+        Call call = new Call("PUT", "/", Map.of("Content-Type", value), Optional.of(new byte[0]));
 
         assertThatThrownBy(() -> send(call)).isInstanceOf(AshlarException.class).hasMessageContaining("Content-Type");
         assertThat(asked).isEmpty();
     }
 
-    private Answer send(Call call) throws IOException {
-        return new OneSocket(connection()).send(uri(), call, Duration.ofSeconds(30));
+    private Answer send(Call call) throws IOException, InterruptedException {
+        return send(call, LONG);
+    }
+
+    private Answer send(Call call, Duration limit) throws IOException, InterruptedException {
+        try (Transport transport = transport(connection())) {
+            return transport.send(uri(), call, limit);
+        }
+    }
+
+    private static Transport transport(Connection connection) {
+        return new Transport.Pooled(new SharedHttp(connection).use(), connection);
     }
 
     private Connection connection() {
@@ -223,17 +310,16 @@ class OneSocketTest {
         while (!server.isClosed()) {
             try (Socket socket = server.accept()) {
                 InputStream in = socket.getInputStream();
-                StringBuilder request = new StringBuilder();
-                while (!request.toString().contains("\r\n\r\n")
-                        || (request.toString().startsWith("PUT")
-                                && !request.toString().endsWith("v"))) {
-                    request.append((char) in.read());
+                for (int i = 0; i < keptAlive; i++) {
+                    asked.add(request(in));
+                    socket.getOutputStream()
+                            .write("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
                 }
-                asked.add(request.toString());
-                if (answer.equals("hang")) {
-                    over.await();
-                }
+                asked.add(request(in));
                 socket.getOutputStream().write(answer.getBytes(StandardCharsets.ISO_8859_1));
+                if (discardsBody) {
+                    in.transferTo(OutputStream.nullOutputStream());
+                }
                 if (staysOpen) {
                     over.await();
                 }
@@ -243,5 +329,18 @@ class OneSocketTest {
                 return;
             }
         }
+    }
+
+    /** Reads the head of a request, and the body "v" of a PUT. */
+    private static String request(InputStream in) throws IOException {
+        String request = "";
+        while (!request.contains("\r\n\r\n") || (request.startsWith("PUT") && !request.endsWith("v"))) {
+            int next = in.read();
+            if (next < 0) {
+                throw new EOFException();
+            }
+            request += (char) next;
+        }
+        return request;
     }
 }
