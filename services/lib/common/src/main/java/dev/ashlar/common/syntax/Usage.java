@@ -52,6 +52,9 @@ public final class Usage {
                 .optionListHeading("%nOptions:%n")
                 .sortOptions(false)
                 .footer(literal(syntax.footer().stream()));
+        if (syntax.isPassingOn()) {
+            spec.usageMessage().customSynopsis(spec.name() + " [OPTIONS]");
+        }
         return new CommandLine(spec).setSeparator(" ").setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF));
     }
 

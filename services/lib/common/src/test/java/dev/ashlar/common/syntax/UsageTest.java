@@ -26,5 +26,6 @@ class UsageTest {
                 .flag("--wait", "");
 
         assertThat(Usage.line(syntax)).isEqualTo("Usage: ashlar lock [OPTIONS] NAME [OWNER] [COMMAND...]");
+        assertThat(Usage.line(new Syntax("bench", "").passesOn())).isEqualTo("Usage: ashlar bench [OPTIONS]");
     }
 }
