@@ -19,7 +19,6 @@
     <module>services/store</module>
     <module>services/coordinator</module>
     <module>services/tools/cli</module>
-    <module>services/tools/benchmarks</module>
     <module>services/tests/acceptance</module>
   </modules>
 

@@ -12,9 +12,8 @@ BENCH_ROUNDS ?= 2
 BENCH_TARGETS ?= native,jvm,etcd
 BENCH_TRANSPORTS ?= plain,tls
 BENCH_ARGS ?=
-BENCH = ETCD="$(or $(ETCD),$(shell command -v etcd))" \
-	"$(JDK)/bin/java" -jar services/tools/benchmarks/target/ashlar-benchmarks-$(REVISION).jar
-COMPARE = $(BENCH) compare --clients $(BENCH_CLIENTS) --seconds $(BENCH_SECONDS) --warm-up $(BENCH_WARM_UP) \
+DRIVER = ETCD="$(or $(ETCD),$(shell command -v etcd))" python3 -B services/tests/drivers
+COMPARE = $(DRIVER)/compare.py --clients $(BENCH_CLIENTS) --seconds $(BENCH_SECONDS) --warm-up $(BENCH_WARM_UP) \
 	--burn-in $(BENCH_BURN_IN) --rounds $(BENCH_ROUNDS) --targets $(BENCH_TARGETS)
 
 # Compare JVM and native stores with etcd, into docs/benchmarks.md (BENCH_TARGETS, BENCH_SECONDS, BENCH_CLIENTS, BENCH_ROUNDS)
@@ -24,15 +23,15 @@ bench-etcd: build $(if $(findstring native,$(BENCH_TARGETS)),$(NATIVE_STAMP))
 
 # 20 kills of leaders under load: how long writes stop
 bench-leader-kill: build
-	$(BENCH) leader-kill $(BENCH_ARGS)
+	$(DRIVER)/outage.py failover --only ashlar --fault killed --rounds 20 $(BENCH_ARGS)
 
 # `large` with 1 GiB: restarts, and the memory of the stores (BENCH_ARGS="--hold 600" for flatness)
 bench-restart bench-load-rss: build
-	$(BENCH) large $(if $(filter --gib%,$(BENCH_ARGS)),,--gib 1) --hold 0 --page none $(BENCH_ARGS)
+	$(DRIVER)/large.py --gib 1 --hold 0 --page none $(BENCH_ARGS)
 
-# CPU of six idle processes over a minute
+# CPU and memory of six processes over a minute, idle and with 100 puts a second
 bench-idle: build
-	$(BENCH) idle $(BENCH_ARGS)
+	$(DRIVER)/outage.py quiet --only ashlar --seconds 60 $(BENCH_ARGS)
 
 bench-api bench-go-client: BENCH_TARGETS = jvm,etcd
 bench-api bench-go-client: BENCH_BURN_IN = 80
@@ -43,15 +42,15 @@ bench-go-client: build
 
 # 50 and 1,000 keyspaces beside 50 etcds: memory and CPU (ETCD)
 bench-keyspaces: build
-	$(BENCH) keyspaces $(BENCH_ARGS)
+	$(DRIVER)/keyspaces.py $(BENCH_ARGS)
 
 # One shard with 1 and 10 GiB: updates, compactions, backup, restarts, restore, memory (needs 60 GiB of disk)
 bench-large: build
-	$(BENCH) large $(BENCH_ARGS)
+	$(DRIVER)/large.py $(BENCH_ARGS)
 
 # Continuous backup on native stores: loss, CPU, memory and replay rate (WEED)
 bench-archive: build $(NATIVE_STAMP)
-	$(BENCH) archive $(BENCH_ARGS)
+	$(DRIVER)/archive.py --native $(BENCH_ARGS)
 
 # The comparison for transactions, locks and watches, on JVMs (BENCH_ARGS=--native)
 bench-api: build
@@ -63,8 +62,8 @@ OPERATIONS = services/tests/acceptance/target/acceptance-figures/operations.md
 bench-operations: build
 	@rm -f $(OPERATIONS)
 	$(MVN) -q -Dquick test -pl services/tests/acceptance -am -Dtest=OperationsTest -Dsurefire.failIfNoSpecifiedTests=false $(BENCH_ARGS)
-	$(BENCH) publish operations $(OPERATIONS)
+	$(DRIVER)/report.py operations $(OPERATIONS)
 
 # Native executables beside JVMs: start, memory, throughput, CPU (NATIVE_LEVEL)
 bench-native: build native-build
-	$(BENCH) native $(BENCH_ARGS)
+	$(DRIVER)/native.py $(BENCH_ARGS)

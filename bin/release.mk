@@ -8,7 +8,7 @@ CLIENT_JAR := services/lib/client/target/ashlar-client-$(REVISION)
 NOTES := target/release-notes.md
 CYCLONEDX := org.cyclonedx:cyclonedx-maven-plugin:2.9.1
 
-# The modules that are shipped, with their libraries; no tests and no benchmarks.
+# The modules that are shipped, with their libraries; no tests.
 sbom: jdk
 	$(MVN) -q -Dquick $(CYCLONEDX):makeAggregateBom -pl $(SERVICES),services/tools/cli,services/lib/client -am \
 	  -Dbouncycastle.scope=compile \

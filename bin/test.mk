@@ -99,13 +99,11 @@ test-release: build
 MODULE_OF_access := server
 MODULE_OF_node := server
 MODULE_OF_launch := cli
-MODULE_OF_bench := cli
 MODULE_OF_etcd-proto := etcd
 MODULE_OF_mvcc := etcd
 TESTS_OF_etcd := dev/ashlar/etcd/**/*Test,dev/ashlar/mvcc/**/*Test
-TESTS_OF_benchmarks := dev/ashlar/measure/**/*Test
 TESTS_OF_server := dev/ashlar/access/**/*Test,dev/ashlar/node/**/*Test
-TESTS_OF_cli := dev/ashlar/cli/**/*Test,dev/ashlar/launch/**/*Test,dev/ashlar/bench/**/*Test
+TESTS_OF_cli := dev/ashlar/cli/**/*Test,dev/ashlar/launch/**/*Test
 
 test-quick: jdk
 	$(CLEAR_REPORTS)

@@ -3,6 +3,7 @@
 import argparse
 import contextlib
 import json
+import math
 import os
 import shutil
 import signal
@@ -12,13 +13,13 @@ import sys
 import time
 import urllib.request
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from http.client import HTTPException
 from pathlib import Path
 from typing import Any, TypeVar
 
 ROOT = Path(__file__).resolve().parents[3]
-BENCHMARK_CLIENTS = ROOT / "services/tools/benchmarks/src/main/go"
+BENCHMARK_CLIENTS = ROOT / "services/tests/drivers/clients"
 SETTLE_S = 14  # a new cluster may move its leader once
 TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 WITHOUT_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=TLS))
@@ -33,12 +34,16 @@ def parse_options(parser: argparse.ArgumentParser, offset: int) -> argparse.Name
     parser.add_argument("--etcd", default=os.environ.get("ETCD") or shutil.which("etcd"), help="default: ETCD, or PATH")
     parser.add_argument("--only", choices=["ashlar", "etcd"], help="run on this system alone")
     parser.add_argument("--offset", type=int, default=offset, help="port offset of `ashlar dev`")
-    parser.add_argument("--etcd-port", type=int, default=20000 + offset, help="first of six ports for etcd")
+    parser.add_argument("--etcd-port", type=int, default=20000 + offset, help="first of the ports for etcd")
     options = parser.parse_intermixed_args()
     if options.only == "etcd" and not options.etcd:
         parser.error("no etcd: set ETCD to its path, or put it on the PATH")
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     return options
+
+
+def changed(options: argparse.Namespace, **changes: object) -> argparse.Namespace:
+    return argparse.Namespace(**vars(options) | changes)
 
 
 def systems(options: argparse.Namespace) -> list[str]:
@@ -95,7 +100,7 @@ def post(url: str, **fields: object) -> Any:
     return json.loads(fetch(url, "POST", json.dumps(fields).encode()))
 
 
-def until(what: str, condition: Callable[[], T], seconds: int = 240) -> T:
+def until(what: str, condition: Callable[[], T], seconds: int = 240, poll_s: float = 0.1) -> T:
     """Returns the first true result. A failed request or an incomplete response counts as false."""
     deadline, reason = time.monotonic() + seconds, ""
     while time.monotonic() < deadline:
@@ -104,8 +109,25 @@ def until(what: str, condition: Callable[[], T], seconds: int = 240) -> T:
                 return result
         except (OSError, HTTPException, LookupError, ValueError) as error:
             reason = f" ({error!r})"
-        time.sleep(0.1)
+        time.sleep(poll_s)
     raise TimeoutError(f"waited {seconds} s for {what}{reason}")
+
+
+def timed(action: Callable[[], object]) -> float:
+    began = time.monotonic()
+    action()
+    return time.monotonic() - began
+
+
+def metric(page: str, series: str) -> float:
+    """The sum of the metrics that begin with `series`. NaN without one, since that is no measurement."""
+    values = [float(line.split()[-1]) for line in page.splitlines() if line.startswith(series)]
+    return sum(values) if values else math.nan
+
+
+def cpu_seconds(pids: Iterable[int]) -> float:
+    """Reads Linux's CPU clock of each process, as clock_getcpuclockid(3) names it. /proc counts only in 10 ms."""
+    return sum(time.clock_gettime(~pid << 3 | 2) for pid in pids)
 
 
 def process_stat(pid: int) -> list[str]:
@@ -130,6 +152,12 @@ class Cluster(ABC):
         self.data = folder / "data"
         self.servers = range(size)
         self.endpoints = [f"127.0.0.1:{first_port + i}" for i in self.servers]
+        self.gateways = self.endpoints  # of the JSON gateway
+        self.ca_file = folder / "tls/ca.crt"
+        if self.scheme == "https":
+            script = ROOT / "gitops/components/tls/make-certificates"
+            subprocess.run([script, self.ca_file.parent, "127.0.0.1"], check=True, stdout=subprocess.DEVNULL)
+            TLS.load_verify_locations(self.ca_file)
 
     @contextlib.contextmanager
     def running(self) -> Iterator[None]:
@@ -140,7 +168,7 @@ class Cluster(ABC):
             self.stop()
 
     def call(self, server: int, path: str, **fields: object) -> Any:
-        return post(f"{self.scheme}://{self.endpoints[server]}/v3/{path}", **fields)
+        return post(f"{self.scheme}://{self.gateways[server]}/v3/{path}", **fields)
 
     def is_healthy(self) -> bool:
         return all(self.call(server, "kv/range", key="eA==") for server in self.servers)
@@ -267,21 +295,31 @@ class Ashlar(Cluster):
 
 
 class Etcd(Cluster):
-    """Three members of a stock etcd."""
+    """The members of a stock etcd. With https, clients use TLS and peers mutual TLS."""
 
-    def __init__(self, options: argparse.Namespace, folder: Path, *flags: str) -> None:
-        super().__init__(folder, options.etcd_port, 3)
-        self.peers = [f"http://127.0.0.1:{options.etcd_port + 3 + i}" for i in self.servers]
+    def __init__(
+        self, options: argparse.Namespace, folder: Path, *flags: str, size: int = 3, scheme: str = "http"
+    ) -> None:
+        self.scheme = scheme
+        super().__init__(folder, options.etcd_port, size)
+        self.peers = [f"{scheme}://127.0.0.1:{options.etcd_port + size + i}" for i in self.servers]
         self.initial_cluster = ",".join(f"m{i}={url}" for i, url in enumerate(self.peers))
         self.command = [options.etcd, f"--initial-cluster={self.initial_cluster}", f"--quota-backend-bytes={64 << 30}"]
         self.command += ["--log-level=error", *flags]
         self.members: dict[int, subprocess.Popen[bytes]] = {}
+        if scheme == "https":
+            # With another port for HTTP, etcd serves gRPC over TLS by its faster server.
+            self.gateways = [f"127.0.0.1:{options.etcd_port + 2 * size + i}" for i in self.servers]
+            self.command += [f"--peer-trusted-ca-file={self.ca_file}", "--peer-client-cert-auth"]
+            for side in "", "peer-":
+                self.command += [f"--{side}cert-file={folder}/tls/tls.crt", f"--{side}key-file={folder}/tls/tls.key"]
 
     def start_member(self, server: int, state: str) -> None:
-        url, peer = "http://" + self.endpoints[server], self.peers[server]
+        url, peer = f"{self.scheme}://{self.endpoints[server]}", self.peers[server]
         flags = [f"--name=m{server}", f"--data-dir={self.data}/m{server}", f"--initial-cluster-state={state}"]
         flags += [f"--listen-client-urls={url}", f"--advertise-client-urls={url}"]
         flags += [f"--listen-peer-urls={peer}", f"--initial-advertise-peer-urls={peer}"]
+        flags += [f"--listen-client-http-urls=https://{self.gateways[server]}"] if self.scheme == "https" else []
         with (self.folder / f"m{server}.log").open("a") as log:
             self.members[server] = subprocess.Popen(self.command + flags, stdout=log, stderr=subprocess.STDOUT)
 
@@ -312,6 +350,11 @@ class Etcd(Cluster):
 
         until("the removal", lambda: not ids() or not self.call(other, "cluster/member/remove", ID=ids()[0]))
         until("the new member", lambda: ids() or self.call(other, "cluster/member/add", peerURLs=urls))
+
+    def allocated_bytes(self) -> float:
+        """The heap that the members have allocated since their start, garbage included."""
+        pages = (fetch(f"{self.scheme}://{gateway}/metrics") for gateway in self.gateways)
+        return sum(metric(page, "go_memstats_alloc_bytes_total ") for page in pages)
 
     def member_id(self, server: int) -> Any:
         return self.call(server, "maintenance/status")["header"]["member_id"]

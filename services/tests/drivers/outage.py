@@ -24,7 +24,7 @@ from pathlib import Path
 from typing import Any
 
 import clusters
-from clusters import Ashlar, Etcd
+from clusters import Ashlar, Etcd, timed
 from limited import LimitedAshlar, own_cgroup
 
 PARTS = ["quiet", "failover", "recovery", "checkpoint"]
@@ -37,12 +37,6 @@ Figures = Iterator[tuple[str, float]]
 
 class LeaderMoved(Exception):
     """The signal would have reached a follower."""
-
-
-def timed(action: Callable[[], object]) -> float:
-    began = time.monotonic()
-    action()
-    return time.monotonic() - began
 
 
 def process_number(pid: int, file: str, name: str) -> int:
@@ -61,19 +55,19 @@ class Outage:
     is_loaded: bool = field(default=False, init=False)
 
     def quiet(self) -> Figures:
-        before = self.cpu_seconds()
-        time.sleep(15)
+        before, seconds = self.cpu_seconds(), self.options.seconds
+        time.sleep(seconds)
         idle = self.cpu_seconds()
-        yield "idle: CPU, % of a core", 100 * (idle - before) / 15
+        yield "idle: CPU, % of a core", 100 * (idle - before) / seconds
         for kind, line in ("resident", "VmRSS"), ("anonymous", "RssAnon"), ("file-backed", "RssFile"):
             yield f"idle: {kind} memory, MiB", sum(clusters.memory_mib(pid, line) for pid in self.cluster.pids())
-        seen = self.probed(lambda: time.sleep(14))
-        yield "100 puts a second: CPU, % of a core", 100 * (self.cpu_seconds() - idle) / 15
+        seen = self.probed(lambda: time.sleep(seconds - 1))
+        yield "100 puts a second: CPU, % of a core", 100 * (self.cpu_seconds() - idle) / seconds
         yield "100 puts a second: p50, ms", seen["p50"]
         yield "100 puts a second: p99, ms", seen["p99"]
 
     def failover(self) -> Figures:
-        for fault in FAULTS:
+        for fault in self.options.fault or FAULTS:
             if fault == "lost" and not clusters.can_drop_packets():
                 print("SKIPPED: the loss of the leader's node needs root, nftables and iproute2.", file=sys.stderr)
                 continue
@@ -233,8 +227,7 @@ class Outage:
             return json.loads(probe.communicate(timeout=60)[0]) | {"seconds": seconds}
 
     def cpu_seconds(self) -> float:
-        ticks = sum(int(each) for pid in self.cluster.pids() for each in clusters.process_stat(pid)[11:13])
-        return ticks / os.sysconf("SC_CLK_TCK")
+        return clusters.cpu_seconds(self.cluster.pids())
 
 
 def new_cluster(system: str, options: argparse.Namespace, folder: Path) -> Ashlar | Etcd:
@@ -251,7 +244,7 @@ def options_of_last_release(parser: argparse.ArgumentParser, options: argparse.N
     released = options.last_release.resolve() / command.relative_to(clusters.ROOT)
     if not released.is_file():
         parser.error(f"{released} does not exist: build it, or choose another --ashlar")
-    return argparse.Namespace(**vars(options) | {"ashlar": str(released), "home": str(options.last_release.resolve())})
+    return clusters.changed(options, ashlar=str(released), home=str(options.last_release.resolve()))
 
 
 def main(work: Path) -> None:
@@ -259,6 +252,8 @@ def main(work: Path) -> None:
     parser.add_argument("parts", nargs="*", help="default: " + " ".join(PARTS))
     parser.add_argument("--cli", help="another command for backup and restore, such as the native command line")
     parser.add_argument("--mib", type=int, default=1024, help="size of the values in recovery and checkpoint")
+    parser.add_argument("--fault", action="append", choices=list(FAULTS), help="of failover; default: all")
+    parser.add_argument("--seconds", type=int, default=15, help="of each measurement in quiet")
     parser.add_argument("--rounds", type=int, default=3, help="of each fault; the median counts")
     parser.add_argument("--runs", type=int, default=1, help="of the parts, each on a new cluster; the median counts")
     parser.add_argument("--repeat", type=int, default=1, help="backups and restores in checkpoint, of one load")
@@ -269,10 +264,8 @@ def main(work: Path) -> None:
     options = clusters.parse_options(parser, offset=8500)
     if not set(options.parts) <= set(PARTS):
         parser.error("the parts are: " + " ".join(PARTS))
-    if min(options.rounds, options.runs, options.repeat) < 1:
-        parser.error("--rounds, --runs and --repeat must be at least 1")
-    if options.limit_memory and "failover" in (options.parts or PARTS):
-        parser.error("--limit-memory restarts no server, so name the parts, without failover")
+    if min(options.rounds, options.runs, options.repeat, options.seconds) < 1:
+        parser.error("--rounds, --runs, --repeat and --seconds must be at least 1")
     systems = dict.fromkeys(clusters.systems(options), options)
     if options.last_release:
         systems["release"] = options_of_last_release(parser, options)

@@ -84,19 +84,14 @@ def write_access(folder: Path, provider: str, tokens: dict[str, str]) -> dict[st
     }
 
 
-def cpu_seconds(cluster: LimitedAshlar) -> float:
-    """Reads Linux's CPU clock of each process, as clock_getcpuclockid(3) names it. /proc counts only in 10 ms."""
-    return sum(time.clock_gettime(~pid << 3 | 2) for pid in cluster.pids())
-
-
 def cost_us(cluster: LimitedAshlar, command: list[str]) -> float:
     """Runs one round, and returns the servers' CPU time for an operation."""
     with clusters.client_process(command) as client:
         assert client.stdout
         client.stdout.readline()
-        before = cpu_seconds(cluster)
+        before = clusters.cpu_seconds(cluster.pids())
         result = client.stdout.readline().split()
-        used = cpu_seconds(cluster) - before
+        used = clusters.cpu_seconds(cluster.pids()) - before
     if len(result) != 3 or result[1] != "0":
         sys.exit(f"The load has failed, or had failed requests: {result}")
     return used * 1e6 / int(result[0])

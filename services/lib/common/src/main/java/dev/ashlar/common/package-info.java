@@ -1,5 +1,5 @@
 /**
- * Shared definitions of stores, coordinators, the command line and the benchmark: limits, identities, error codes and
+ * Shared definitions of stores, coordinators and the command line: limits, identities, error codes and
  * the JSON records that they exchange. Plain Java without a framework. Every module may use this one, and it uses no
  * other.
  */

@@ -14,7 +14,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 
-import dev.ashlar.bench.LoadRun;
+import dev.ashlar.cli.bench.LoadRun;
 import dev.ashlar.cli.command.BenchCommand;
 
 import static org.assertj.core.api.Assertions.assertThat;

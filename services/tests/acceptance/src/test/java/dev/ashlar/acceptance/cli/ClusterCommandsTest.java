@@ -85,12 +85,21 @@ class ClusterCommandsTest {
         String bench = "bench --keys 12 --key-bytes 30 --value-bytes 8 --warm-up 0 --seconds 1 --clients 2 ";
         String etcd = " -e http://127.0.0.1:" + store.etcdPort();
 
-        assertThat(ashlar.ok(bench + "--workload put --any --gather 1 --choice zipf --threads 2"))
-                .contains(" put |");
+        assertThat(ashlar.ends(3, bench + "--workload txn --no-fill --api etcd_grpc" + etcd))
+                .contains("× wrong response |", "no txn succeeded (a key of a transaction is missing)");
+        assertThat(ashlar.ends(3, bench + "--workload get --no-fill --api etcd_json" + etcd))
+                .contains("× wrong response |", "no get succeeded");
+        assertRunsWithoutErrors(bench + "--workload put --any --choice zipf", "ashlar", 2);
         assertThat(ashlar.ok("ls bench/ --count")).isEqualTo("12");
-        assertThat(ashlar.ok(bench + "--workload load --no-fill --api etcd_grpc" + etcd))
-                .contains("etcd-grpc");
-        assertThat(ashlar.ok(bench + "--workload load --no-fill --api etcd_json" + etcd))
-                .contains("etcd-json");
+        assertRunsWithoutErrors(bench + "--workload mixed,txn,lock --gather", "ashlar", 4);
+        assertRunsWithoutErrors(bench + "--workload mixed,txn,lock --api etcd_grpc" + etcd, "etcd-grpc", 4);
+        assertRunsWithoutErrors(bench + "--workload load,get --no-fill --api etcd_json" + etcd, "etcd-json", 2);
+        assertThat(ashlar.ends(2, bench + "--any --gather")).contains("nothing was sent");
+    }
+
+    private void assertRunsWithoutErrors(String line, String target, int runs) {
+        assertThat(ashlar.ok(line).lines().skip(2))
+                .hasSize(runs)
+                .allSatisfy(row -> assertThat(row).startsWith("| " + target).endsWith(" 0 |"));
     }
 }

@@ -14,7 +14,7 @@ import dev.ashlar.launch.Service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Images, {@code ashlar dev} and the benchmarks use the same JVM flags. */
+/** Images and {@code ashlar dev} use the same JVM flags. */
 class JvmFlagsTest {
     private static final String ARGUMENTS = "quarkus.jib.jvm-additional-arguments=";
     /** Only images size the heap by the container; the others set a fixed size. */

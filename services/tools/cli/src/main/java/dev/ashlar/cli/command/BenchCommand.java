@@ -3,12 +3,11 @@ package dev.ashlar.cli.command;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-import dev.ashlar.bench.LoadRun;
-import dev.ashlar.bench.load.FillException;
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.Session;
+import dev.ashlar.cli.bench.LoadRun;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
@@ -42,14 +41,10 @@ public final class BenchCommand implements Command {
         LoadRun load = new LoadRun();
         try {
             var unused = options(load).parseArgs(given.others().toArray(new String[0]));
-            root.terminal().out().print(load.run(root.endpoints(), root.secret()));
-            return ExitCode.OK.number();
-        } catch (ParameterException | IllegalArgumentException wrong) {
+        } catch (ParameterException wrong) {
             throw new CliException(ExitCode.USAGE, String.valueOf(wrong.getMessage()));
-        } catch (FillException failed) {
-            throw new CliException(failed.isDenied() ? ExitCode.REFUSED : ExitCode.UNREACHABLE, failed.getMessage());
-        } catch (IllegalStateException unreachable) {
-            throw new CliException(ExitCode.UNREACHABLE, unreachable.getMessage());
         }
+        load.run(root);
+        return ExitCode.OK.number();
     }
 }

@@ -24,7 +24,7 @@ import okio.Buffer;
 import okio.BufferedSource;
 
 /** A gRPC client for calls with one request, and one response or a stream of them. Calls may run concurrently. */
-final class Grpc implements AutoCloseable {
+public final class Grpc implements AutoCloseable {
     /**
      * Maximum size in bytes of a unary response. A larger one fails the call with {@link TooLargeException}, so that
      * the caller can retry a range request with fewer keys.
@@ -45,7 +45,7 @@ final class Grpc implements AutoCloseable {
     private static final Duration PING_INTERVAL = Duration.ofSeconds(20);
 
     /** Thrown when the server ends a call with a gRPC error status. */
-    static final class StatusException extends IOException {
+    public static final class StatusException extends IOException {
         static final int UNKNOWN = 2;
         static final int DEADLINE_EXCEEDED = 4;
         static final int PERMISSION_DENIED = 7;
@@ -63,7 +63,7 @@ final class Grpc implements AutoCloseable {
             this.code = code;
         }
 
-        int code() {
+        public int code() {
             return code;
         }
     }
@@ -93,7 +93,17 @@ final class Grpc implements AutoCloseable {
 
     /** Creates a client. The timeout applies to connecting and to each read or write. */
     Grpc(URI server, ClientTls tls, Duration timeout) {
+        this(server, tls, timeout, true);
+    }
+
+    /** Creates a client that reports every lost connection. An empty {@code caFile} selects the system's CAs. */
+    public static Grpc withoutRetries(URI server, String caFile, Duration timeout) {
+        return new Grpc(server, ClientTls.of(caFile, "", ""), timeout, false);
+    }
+
+    private Grpc(URI server, ClientTls tls, Duration timeout, boolean retries) {
         OkHttpClient.Builder client = new OkHttpClient.Builder()
+                .retryOnConnectionFailure(retries)
                 .proxy(Proxy.NO_PROXY)
                 .socketFactory(new NoDelaySockets())
                 .followRedirects(false)
@@ -118,7 +128,7 @@ final class Grpc implements AutoCloseable {
      * @param method such as {@code etcdserverpb.KV/Range}
      * @param token etcd's auth token; empty for none
      */
-    byte[] call(String method, String token, MessageLite request) throws IOException {
+    public byte[] call(String method, String token, MessageLite request) throws IOException {
         try (Stream responses =
                 new Stream(calls.newCall(request(method, token, request.toByteArray())), RESPONSE_BYTES_MAX)) {
             byte[] response = responses.next().orElseThrow(() -> new IOException("the response is missing"));

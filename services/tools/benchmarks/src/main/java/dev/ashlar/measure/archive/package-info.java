@@ -1,2 +1,0 @@
-/** The benchmark of continuous backup. */
-package dev.ashlar.measure.archive;

@@ -1,2 +1,0 @@
-/** What it costs to give each team a keyspace, beside an etcd for each. */
-package dev.ashlar.measure.keyspace;

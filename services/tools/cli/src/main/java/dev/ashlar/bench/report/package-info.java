@@ -1,2 +1,0 @@
-/** Pure functions that format benchmark results as Markdown tables. */
-package dev.ashlar.bench.report;
