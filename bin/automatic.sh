@@ -20,7 +20,7 @@ read_rollout() {
 }
 
 # Sets `health_cause` and `cluster_trouble` from the coordinators' report, as Argo CD's health check reads it. Both are
-# empty for a healthy cluster, and for coordinators of 0.6.0, which report nothing.
+# empty for a healthy cluster.
 read_health() {
   local fields generation revisions reported health cause message seen='.metadata.annotations.status\.ashlar\.dev/health'
   health_cause='' cluster_trouble="cannot read the StatefulSet coordinator in $namespace"

@@ -83,7 +83,6 @@ read_with_job() { # verify|list PATH
     kube_loud -n "$namespace" create -f - > /dev/null || die "the Job $job was refused, as a restore's would be, and $state"
   await_job "$job" restore || code=$?
   job_log "$job" restore > "$scratch/$1.log" || code=1
-  [[ $job_line != usage:* ]] || job_line="the stores' image is too old for --$1"
   [ $code != 0 ] || delete_job "$job" # its pod would keep the claim from being deleted
   return $code
 }

@@ -113,7 +113,7 @@ check_restore() {
   policy=$(kube -n "${argocd:-argocd}" get applications.argoproj.io "$(application)" -o \
     'jsonpath={.spec.syncPolicy.automated.prune} {.spec.syncPolicy.automated.enabled} {.spec.ignoreDifferences[*].kind}') || true
   [[ $policy == 'true '* && $policy != *false* ]] || say 'warning: Argo CD does not sync and prune by itself, so do that after each commit'
-  [[ $policy == *Job* ]] || say "warning: if a policy rewrites images, self-heal restarts the Job. To prevent that, with the manifests of 0.7.0 or later:
+  [[ $policy == *Job* ]] || say "warning: if a policy rewrites images, self-heal restarts the Job. To prevent that:
   kubectl apply --server-side -k $production/bootstrap"
   [ -z "$sync_failure" ] || say "warning: ${sync_failure#; }"
   refuse_terminating_claim
@@ -233,7 +233,7 @@ pin_backup() {
 make_last_backup() {
   state='the cluster still runs with its data'
   say 'making a last backup'
-  run_backup --before-restore || die "the last backup has failed, and $state. It needs a quorum, room in the claim, and stores of 0.7.0 or later. To restore without it:
+  run_backup --before-restore || die "the last backup has failed, and $state. It needs a quorum, and room in the claim. To restore without it:
   $again --no-last-backup"
   [ -z "$new_backup" ] || say "to return to the present data later: $(printed restore "$new_backup")"
 }

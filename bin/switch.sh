@@ -12,8 +12,6 @@ switch() { # MODE
   service=store
   begin "${recovery_files[@]}"
   refuse_template
-  [[ $to != rolling || ! $base =~ [?\&]ref=v?0\.[0-5]\. ]] ||
-    die "the component rolling needs the manifests of 0.6.0, so nothing was changed. Raise every ?ref= in $list first"
   if uses partition; then
     [[ $to == stopped || $to == "$mode" ]] || refuse_partial_release
   elif [[ $to =~ ^(rolling|partitioned)$ ]] && ! uses rolling; then

@@ -2,7 +2,7 @@
 import { json } from './api.js';
 import { button, el, table } from './dom.js';
 import { drain, decommission, finalize, transfer, undrain } from './orders.js';
-import { diskUse, phaseOf, rate, showView, stateOf } from './view.js';
+import { diskUse, rate, showView, stateOf } from './view.js';
 
 /** What a finalize would do now, in the words of the coordinators; empty when this person may not ask. */
 let format = '';
@@ -66,7 +66,7 @@ function sections(view, problems) {
     el('h2', {}, 'Coordinators'),
     table(['Coordinator', 'State', 'Version', 'Address', 'Role'], view.coordinators.map(each =>
       [each.name, stateOf(each), each.version ?? '', each.http_address,
-        each.leader ? 'leads' : phaseOf(each) === 'down' ? 'does not respond' : 'follows'])),
+        each.leader ? 'leads' : each.phase === 'down' ? 'does not respond' : 'follows'])),
     el('h2', {}, 'Data format'),
     el('p', {}, format ? `This cluster has ${format}. ` : '', NEWEST.test(format) ? ''
       : 'An upgraded cluster keeps its format until it is finalized, so that the previous release can still run it.'),
@@ -87,7 +87,7 @@ function storeRow(view, store) {
   const order = (text, give, danger) =>
     button(`${text}…`, () => give(store), { id: `${text}-${store.name}`, className: danger ? 'danger' : '',
       'aria-label': `${text} ${store.name}` });
-  const stops = phaseOf(store) === 'stopping' || phaseOf(store) === 'down';
+  const stops = store.phase === 'stopping' || store.phase === 'down';
   const orders = store.state === 'lost' || (stops && store.state === 'draining') ? []
     : store.state === 'draining' || store.state === 'decommissioning' ? [order('Undrain', undrain)] : [order('Drain', drain)];
   if (store.state !== 'lost' && store.state !== 'decommissioning') orders.push(order('Decommission', decommission, true));
@@ -98,13 +98,13 @@ function storeRow(view, store) {
     store.version,
     diskUse(store),
     `holds ${store.replicas}, leads ${led.length}`,
-    phaseOf(store) === 'down' ? '' : requests(store.load),
-    phaseOf(store) !== 'down' && store.load?.p99_ms ? `${store.load.p99_ms} ms` : '',
+    store.phase === 'down' ? '' : requests(store.load),
+    store.phase !== 'down' && store.load?.p99_ms ? `${store.load.p99_ms} ms` : '',
     el('span', { className: 'buttons' }, ...orders),
   ];
 }
 
-/** Requests a second; a store of an older version does not tell them. */
+/** Requests a second, if the view has them. */
 function requests(load) {
   if (!load) return '';
   return el('span', {}, `${rate(load.reads_per_s)} reads, ${rate(load.writes_per_s)} writes`,
@@ -124,7 +124,7 @@ function replica(shard, store) {
   if (!here) return '';
   const where = `Shard ${shard.shard} on ${store.name}`;
   const sign = (text, className, means) => el('span', { className: `sign ${className}`, title: `${where} ${means}` }, text);
-  if (phaseOf(store) === 'down') return sign('!', 'gone', `is away: the store is ${store.state === 'lost' ? 'lost' : 'down'}`);
+  if (store.phase === 'down') return sign('!', 'gone', `is away: the store is ${store.state === 'lost' ? 'lost' : 'down'}`);
   if (here.replica === shard.leader_replica) return sign('L', 'leads', 'leads');
   if (here.kind === 'learner') return sign('l', 'learns', 'receives the log, and does not vote yet');
   const should = here.replica === shard.preferred_leader ? ' should' : '';

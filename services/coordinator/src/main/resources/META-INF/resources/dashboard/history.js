@@ -48,14 +48,8 @@ export function deletedKeys(prefix, wanted) {
   return place;
 }
 
-async function changesOf(key) {
-  try {
-    return await json(`/v1/history?${new URLSearchParams({ key, previous: true })}`);
-  } catch (refused) {
-    if (refused.status !== 400) throw refused;
-    // A store of 0.4.0 does not know the parameter.
-    return json(`/v1/history?${new URLSearchParams({ key })}`);
-  }
+function changesOf(key) {
+  return json(`/v1/history?${new URLSearchParams({ key, previous: true })}`);
 }
 
 /** The changes, followed by the value that the oldest of them replaced. The time of that put is not known. */

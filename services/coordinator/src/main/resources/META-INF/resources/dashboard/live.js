@@ -1,7 +1,7 @@
 // The live view: version, role and state of every process, the timeline, and the newest events of processes.
 import { el, table } from './dom.js';
 import { isCrash, timelineChart } from './timeline.js';
-import { diskUse, phaseOf, rate, showView, stateOf, toneOf, words } from './view.js';
+import { diskUse, rate, showView, stateOf, toneOf, words } from './view.js';
 
 const EVENTS_SHOWN = 12;
 /** The classes v0, v1, … of the style sheet. */
@@ -27,7 +27,7 @@ function sections(view, problems) {
     group('Coordinators', view.coordinators, coordinator => [coordinator.leader ? 'leader' : 'follower']),
     el('h2', {}, 'Timeline'),
     timeline.samples.length ? timelineChart(timeline, names, versionClass)
-      : el('p', { className: 'soft' }, 'No timeline: it comes from the leading coordinator, if that is newer than 0.1.0.'),
+      : el('p', { className: 'soft' }, 'No timeline: it comes from the leading coordinator.'),
     // Below the timeline, which would otherwise move with every problem.
     problems,
     el('h2', {}, 'Starts and stops'),
@@ -38,7 +38,7 @@ function sections(view, problems) {
 
 function group(title, processes, details) {
   const present = processes.filter(process => process.state !== 'lost');
-  const serving = present.filter(process => ['serving', 'waiting_to_stop'].includes(phaseOf(process))).length;
+  const serving = present.filter(process => ['serving', 'waiting_to_stop'].includes(process.phase)).length;
   const byVersion = [...new Set(present.map(process => process.version).filter(Boolean))]
     .map(version => `${present.filter(process => process.version === version).length} on ${version}`);
   return el('div', {},
@@ -47,7 +47,7 @@ function group(title, processes, details) {
 }
 
 function card(process, details) {
-  const [role, load = ''] = phaseOf(process) === 'down' ? [] : details(process);
+  const [role, load = ''] = process.phase === 'down' ? [] : details(process);
   return el('article', { className: `process ${toneOf(process)}` },
     el('h3', {}, process.name, process.version ? el('span', { className: `version ${versionClass(process.version)}` }, process.version) : ''),
     el('p', {}, stateOf(process), role ? el('span', { className: 'soft' }, ` · ${role}`) : ''),

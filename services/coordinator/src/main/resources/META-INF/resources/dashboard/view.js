@@ -63,18 +63,14 @@ export function showView(part, sections, { timeline = false } = {}) {
   if (timeline && byId('login').hidden) look();
 }
 
-/** The phase of a store or coordinator. A coordinator of version 0.1.0 reports none. */
-export const phaseOf = process => process.phase
-  ?? (process.silent || process.state === 'down' || process.state === 'lost' ? 'down' : 'serving');
-
 /** The class for the color of a process: a planned stop is no alarm. */
-export const toneOf = process => (process.phase_reason === 'planned stop' ? 'stopped' : phaseOf(process));
+export const toneOf = process => (process.phase_reason === 'planned stop' ? 'stopped' : process.phase);
 
 export const words = word => word.replaceAll('_', ' ');
 
 /** The phase of a process, and behind it what an operator has ordered, and its alarms. */
 export function stateOf(process) {
-  const phase = phaseOf(process);
+  const phase = process.phase;
   // A store also reports itself as draining while it stops.
   const drains = process.state === 'draining' && phase !== 'stopping' && phase !== 'down';
   const ordered = drains ? (process.leaders ? 'draining' : 'drained') : process.state === 'decommissioning' ? process.state : '';

@@ -169,6 +169,9 @@ public final class Fixtures {
                 Map.of(),
                 null,
                 null,
-                null);
+                null,
+                List.of(),
+                "",
+                false);
     }
 }

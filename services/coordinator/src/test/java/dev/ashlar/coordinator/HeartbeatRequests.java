@@ -66,6 +66,9 @@ public final class HeartbeatRequests {
                 null,
                 0,
                 null,
-                null);
+                null,
+                List.of(),
+                "",
+                "");
     }
 }

@@ -17,8 +17,8 @@ import dev.ashlar.coordinator.state.ShardRecord;
 /**
  * The {@link VoterHealth} of a shard's replicas at one moment, from the heartbeats of their stores and of the leader's.
  *
- * <p>A leader of release 0.3.0 reports no evidence, nor does a leader whose store does not reach the coordinators. A
- * replica is then judged by its own report: whom it follows, its lag and its alarms.
+ * <p>There is no evidence from a leader whose store does not reach the coordinators. A replica is then judged by its
+ * own report: whom it follows, its lag and its alarms.
  */
 public record ShardHealth(ClusterState state, ShardRecord shard, Observed observed, long nowMs) {
     /** A voter that takes this long to store an entry is too late for the request that wrote it. */
@@ -98,14 +98,6 @@ public record ShardHealth(ClusterState state, ShardRecord shard, Observed observ
         // A leader commits with half of four or more voters.
         int needed = voters <= 2 ? voters : Math.ceilDiv(voters, 2);
         return voters - stalled.size() < needed ? stalled : List.of();
-    }
-
-    /** Whether the leader's store reports, but without evidence of the members, as release 0.3.0 does. */
-    public boolean leaderLacksEvidence() {
-        return leaderReplica()
-                .flatMap(this::report)
-                .filter(report -> report.is(ReplicaRole.LEADER) && report.progress() == null)
-                .isPresent();
     }
 
     private boolean storesNothing(ReplicaRecord voter) {

@@ -25,7 +25,7 @@ import dev.ashlar.coordinator.state.ClusterCommand;
  *     did, {@link #NEVER} while it reports that it is starting
  * @param troubleMs when the store last reported in this series that its disk is full, slow or lacks space for a
  *     snapshot, or that its link is slow, by alarm
- * @param load null from a version that does not report it
+ * @param load null when the heartbeat has none
  * @param rollout null when the store does not know its StatefulSet
  * @param archive null when the store expects no archiver
  * @param warnings the store's lines for the status
@@ -63,44 +63,6 @@ public record StoreSeen(
         alarms = List.copyOf(alarms);
         troubleMs = Map.copyOf(troubleMs);
         warnings = List.copyOf(warnings);
-    }
-
-    /** The heartbeat of a release before 0.6.0. */
-    public StoreSeen(
-            long incarnation,
-            long lastMs,
-            long sinceMs,
-            StoreState state,
-            Map<Integer, ReplicaReport> replicas,
-            List<ClusterCommand.ReplicaRef> orphans,
-            List<String> alarms,
-            long dataBytes,
-            long diskFreeBytes,
-            Readiness readiness,
-            long readySinceMs,
-            Map<String, Long> troubleMs,
-            StoreLoad load,
-            RolloutTarget rollout,
-            ArchiveStatus archive) {
-        this(
-                incarnation,
-                lastMs,
-                sinceMs,
-                state,
-                replicas,
-                orphans,
-                alarms,
-                dataBytes,
-                diskFreeBytes,
-                readiness,
-                readySinceMs,
-                troubleMs,
-                load,
-                rollout,
-                archive,
-                List.of(),
-                "",
-                false);
     }
 
     /**

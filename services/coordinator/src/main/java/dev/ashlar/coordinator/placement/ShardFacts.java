@@ -170,21 +170,9 @@ final class ShardFacts {
         boolean majorityStores = VoterHealth.majorityStores(
                 shard.voters().stream().map(this::health).toList(),
                 votersAfter.stream().map(this::health).toList());
-        return (majorityStores || keepsUnknownQuorum(votersAfter))
+        return majorityStores
                 && votersAfter.stream().anyMatch(this::isHealthy)
                 && margin(votersAfter) >= Math.min(full, margin(shard.voters()));
-    }
-
-    /**
-     * Whether the present quorum may include a witness of which the leader reports nothing, and is still a quorum after
-     * the change, whichever voters form it: the change only drops a lost disk, or adds a healthy voter.
-     */
-    private boolean keepsUnknownQuorum(List<ReplicaRecord> votersAfter) {
-        List<ReplicaRecord> voters = shard.voters();
-        return voters.stream().anyMatch(voter -> isUp(voter) && damage(voter).isPresent())
-                && new ShardHealth(state, shard, observed, nowMs).leaderLacksEvidence()
-                && voters.stream().allMatch(voter -> votersAfter.contains(voter) || isLost(voter))
-                && votersAfter.stream().allMatch(voter -> voters.contains(voter) || isHealthy(voter));
     }
 
     boolean mayRemove(ReplicaRecord voter) {

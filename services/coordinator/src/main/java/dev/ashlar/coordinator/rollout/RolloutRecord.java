@@ -10,7 +10,7 @@ import org.jboss.logging.Logger;
 
 /**
  * The copy of the status in the ConfigMap {@code rollout-record}, from which a recreated StatefulSet gets it back. No
- * manifest has the ConfigMap, so nothing prunes it. Rollouts also work without it, as under the Role of 0.4.0.
+ * manifest has the ConfigMap, so nothing prunes it. Rollouts also work without it.
  */
 final class RolloutRecord {
     private static final Logger LOG = Logger.getLogger(RolloutRecord.class);

@@ -65,7 +65,7 @@ public record RolloutStatus(
         UnaryOperator<String> text = name -> annotations.getOrDefault(PREFIX + name, "");
         String revision = text.apply("revision");
         String message = text.apply("message");
-        // A coordinator of 0.4.0 leaves these two as they are, so they may be about an earlier revision.
+        // These two count only if they match the message and the revision.
         String rejection = text.apply("rejection");
         String baseline = text.apply("baseline");
         return new RolloutStatus(
@@ -149,7 +149,7 @@ public record RolloutStatus(
         return at(Phase.REJECTED, newStep, start + end, start, nowS);
     }
 
-    /** Why the revision was rejected. A coordinator of 0.4.0 writes only the message. */
+    /** Why the revision was rejected. Annotations without that field have only the message. */
     String reason() {
         return rejection.isEmpty() ? message : rejection;
     }

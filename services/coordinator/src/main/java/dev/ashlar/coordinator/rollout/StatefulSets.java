@@ -112,8 +112,7 @@ final class StatefulSets {
     }
 
     /**
-     * The controller's recent failures to create pods, the newest first. It reports them only in events, which the Role of
-     * 0.5.0 cannot list.
+     * The controller's recent failures to create pods, the newest first. It reports them only in events.
      */
     private List<String> refusals(JsonNode set, long nowS) throws InterruptedException {
         String selector = "reason=FailedCreate,involvedObject.uid="

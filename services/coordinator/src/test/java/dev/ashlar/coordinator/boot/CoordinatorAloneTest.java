@@ -188,7 +188,10 @@ class CoordinatorAloneTest {
                         null,
                         firstNumber,
                         null,
-                        null));
+                        null,
+                        List.of(),
+                        "",
+                        ""));
         await().atMost(60, SECONDS)
                 .until(() -> noticed().contains(events.getLast().kind()));
     }
@@ -415,7 +418,10 @@ class CoordinatorAloneTest {
                 null,
                 0,
                 null,
-                null);
+                null,
+                List.of(),
+                "",
+                "");
     }
 
     private static ReplicaReport report(int shard) {

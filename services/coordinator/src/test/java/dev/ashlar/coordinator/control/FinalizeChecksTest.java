@@ -111,7 +111,10 @@ class FinalizeChecksTest {
                 Map.of(),
                 null,
                 null,
-                null);
+                null,
+                List.of(),
+                "",
+                false);
     }
 
     private ClusterCommand upgraded(String name) {

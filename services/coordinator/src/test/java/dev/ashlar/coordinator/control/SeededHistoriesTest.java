@@ -185,9 +185,6 @@ class SeededHistoriesTest {
             cluster.run(FAULTY_SECONDS, true);
             cluster.heal();
             cluster.settle(SETTLE_SECONDS_MAX);
-            if (cluster.upgradeIfNeeded()) {
-                cluster.settle(SETTLE_SECONDS_MAX);
-            }
             cluster.checkConverged();
             return cluster;
         } catch (AssertionError | RuntimeException failed) {

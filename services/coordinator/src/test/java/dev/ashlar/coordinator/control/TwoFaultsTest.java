@@ -52,41 +52,6 @@ class TwoFaultsTest {
         });
     }
 
-    /** A leader of release 0.3.0 does not report which voters store its entries. */
-    @ParameterizedTest(name = "{0} stores: {1} and {3}")
-    @CsvSource({
-        "3, DAMAGED,  0, LOST_DISK",
-        "4, DAMAGED,  0, DEAD",
-        "4, DAMAGED,  0, DAMAGED",
-        "4, DIVERGED, 1, LOST_DISK",
-        "3, DIVERGED, 1, DAMAGED"
-    })
-    void allReplicasAreRestoredWithoutTheLeadersEvidence(int stores, Fault first, int gapSeconds, Fault second) {
-        for (int seed = 0; seed < SEEDS / 4; seed++) {
-            SimulatedCluster cluster = withFaults(seed, 3, stores, first, gapSeconds, second);
-            cluster.evidence = false;
-
-            cluster.run(200, false);
-
-            assertThat(cluster.group(0).intactVoters()).as("seed %d", seed).hasSize(3);
-            assertThat(cluster.group(0).ordersWithoutQuorum).as("seed %d", seed).isEmpty();
-            cluster.group(0).checkRepaired();
-        }
-    }
-
-    @Test
-    void neitherOfTwoWitnessesIsRemovedWithoutTheLeadersEvidence() {
-        SimulatedCluster cluster = withFaults(0, 3, 3, Fault.DAMAGED, 0, Fault.DAMAGED);
-        cluster.evidence = false;
-        cluster.run(100, false);
-        assertThat(SimulatedShard.voters(cluster.group(0).members)).hasSize(3);
-
-        assertThat(cluster.upgradeIfNeeded()).isTrue();
-        cluster.run(150, false);
-
-        assertThat(cluster.group(0).intactVoters()).hasSize(3);
-    }
-
     /** A witness stores only a limited amount of entries. */
     @Test
     void aWitnessIsRelievedWithoutWaitingForTheSilentStore() {

@@ -161,6 +161,9 @@ class IntegrityTest {
                 null,
                 0,
                 null,
-                null);
+                null,
+                List.of(),
+                "",
+                "");
     }
 }

@@ -259,7 +259,10 @@ class MembershipTablesTest {
                 null,
                 0,
                 null,
-                null);
+                null,
+                List.of(),
+                "",
+                "");
     }
 
     @Test

@@ -109,7 +109,10 @@ class MissingVotersTest {
                         null,
                         0,
                         null,
-                        null),
+                        null,
+                        List.of(),
+                        "",
+                        ""),
                 1_000);
         return StoreOrders.ordersFor(id("c"), state, observations.snapshot(), 1_000);
     }

@@ -341,7 +341,10 @@ class ChangesTablesTest {
                         Map.of("no_room_for_snapshot:0", NOW),
                         null,
                         null,
-                        null));
+                        null,
+                        List.of(),
+                        "",
+                        false));
         return new Observed(
                 0,
                 stores,

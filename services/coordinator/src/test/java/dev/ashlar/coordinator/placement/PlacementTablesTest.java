@@ -177,7 +177,10 @@ class PlacementTablesTest {
                 Map.of(alarm, seen.lastMs()),
                 null,
                 null,
-                null);
+                null,
+                List.of(),
+                "",
+                false);
     }
 
     /** Regression: leadership was moved to a store that was stopping, and the shard took no writes for 1.25 s. */
@@ -216,7 +219,10 @@ class PlacementTablesTest {
                         word.startsWith("disk") ? Map.of(word, NOW) : Map.of(),
                         null,
                         null,
-                        null));
+                        null,
+                        List.of(),
+                        "",
+                        false));
         var leaders = new HashMap<>(base.leaders());
         leaders.computeIfPresent(
                 0,

@@ -53,7 +53,7 @@ class ShardFactsTest {
         assertThat(permitted).isEqualTo(removed);
     }
 
-    /** Release 0.3.0 reports no progress. The removal of c leaves a and b. */
+    /** The removal of c leaves a and b. */
     @ParameterizedTest
     @CsvSource({"its checksum at index 7 differs, true", "a bad block, false"})
     void withoutTheLeadersEvidenceADivergedVoterCountsByItsReportButNoWitness(String damageOfB, boolean removed) {
@@ -156,7 +156,10 @@ class ShardFactsTest {
                         null,
                         0,
                         null,
-                        null);
+                        null,
+                        List.of(),
+                        "",
+                        "");
                 observations.onHeartbeat(state, store.id(), beat, at);
             }
         }

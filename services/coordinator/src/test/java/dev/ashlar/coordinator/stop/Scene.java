@@ -38,7 +38,7 @@ final class Scene {
     /** Stores whose replicas know no leader. */
     final Set<String> cutOff = new HashSet<>();
 
-    /** Whether leaders report the following evidence, as they do after release 0.3.0. */
+    /** Whether leaders report the following evidence. */
     boolean evidence;
 
     final Map<String, Long> silentToLeaderMs = new HashMap<>();
@@ -127,7 +127,10 @@ final class Scene {
                 null,
                 0,
                 null,
-                null);
+                null,
+                List.of(),
+                "",
+                "");
     }
 
     private ReplicaCheck damage(StoreId store) {

@@ -39,7 +39,7 @@ class SickVoterTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                // fault of b | also seen under a leader of 0.3.0 | reason of the stop | problem, if it differs
+                // fault of b | also seen without the leader's evidence | reason of the stop | problem, if it differs
                 "hung    | true  | b has a slow disk                                      | b: disk_slow",
                 "slow    | true  | b has a slow disk                                      | b: disk_slow",
                 "full    | true  | b has a full disk                                      | b: disk_full",

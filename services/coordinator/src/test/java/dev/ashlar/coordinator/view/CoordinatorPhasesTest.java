@@ -37,7 +37,8 @@ class CoordinatorPhasesTest {
             long permitted,
             Phase phase,
             String reason) {
-        ProcessReport report = new ProcessReport("1", NOW - started * 1_000, reported, "", "", List.of());
+        ProcessReport report =
+                new ProcessReport("1", NOW - started * 1_000, reported, "", "", List.of(), List.of(), "", "");
 
         PhaseAndReason shown = CoordinatorPhases.of(
                 Optional.of(new CoordinatorPhases.Heard(report, heard * 1_000, missed)), NOW - permitted * 1_000, NOW);

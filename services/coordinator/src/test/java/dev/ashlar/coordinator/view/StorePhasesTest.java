@@ -189,7 +189,10 @@ class StorePhasesTest {
                         LOAD,
                         0,
                         null,
-                        null),
+                        null,
+                        List.of(),
+                        "",
+                        ""),
                 atMs);
     }
 

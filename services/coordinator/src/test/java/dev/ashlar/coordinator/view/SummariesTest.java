@@ -195,7 +195,10 @@ class SummariesTest {
                         null,
                         0,
                         target,
-                        null),
+                        null,
+                        List.of(),
+                        "",
+                        ""),
                 NOW);
     }
 

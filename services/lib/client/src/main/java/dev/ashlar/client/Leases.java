@@ -281,7 +281,7 @@ public final class Leases {
                 lease.path("more").asBoolean());
     }
 
-    /** Empty only for {@code lease_not_found}: the 404 of a proxy or an older store says nothing about the lease. */
+    /** Empty only for {@code lease_not_found}: the 404 of a proxy says nothing about the lease. */
     private static Optional<Answer> found(Answer response) {
         return !response.ok() && Problem.of(response).code().equals(ErrorCode.LEASE_NOT_FOUND.code())
                 ? Optional.empty()

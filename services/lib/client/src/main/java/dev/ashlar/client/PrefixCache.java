@@ -121,10 +121,6 @@ public final class PrefixCache implements AutoCloseable {
             throw new AshlarException("stale", 0, "the watch has not caught up with the list of the keys.");
         }
         for (int taken = 1; change.isPresent(); taken++) {
-            if (!watch.marksComplete()) {
-                throw new AshlarException(
-                        "not_understood", 0, "a store does not mark the end of a transaction. Upgrade it to 0.5.0.");
-            }
             mirror.add(change.get(), watch.isComplete());
             change = taken < CHANGES_PER_VIEW_MAX ? watch.poll(Duration.ZERO) : Optional.empty();
         }

@@ -22,8 +22,6 @@ import dev.ashlar.client.http.Problem;
  *   <li>A response does not say when during the wait the TTL began. So a lock whose request took more than a third of
  *       the TTL is renewed before the caller gets it.
  *   <li>Renewals and releases carry the fence, so they cannot touch a later hold of the same owner.
- *   <li>A store of 0.5.0 ignores that fence. So nothing is sent for the expired hold of a shared owner. A late renewal
- *       acquires the lock there under another token, and that hold is released.
  * </ol>
  */
 final class StoreLocks {
@@ -61,8 +59,8 @@ final class StoreLocks {
             return Optional.empty();
         }
         Fence fence = new Fence(name, token(response));
-        return Optional.of(new HeldLock(
-                fence, owner, Optional.empty(), new Held(requests, fence, isShared, ttl, sentNanos.get())));
+        return Optional.of(
+                new HeldLock(fence, owner, Optional.empty(), new Held(requests, fence, ttl, sentNanos.get())));
     }
 
     /**
@@ -107,45 +105,23 @@ final class StoreLocks {
     private final class Held extends Hold {
         private final LockRequests requests;
         private final Fence fence;
-        private final boolean isShared;
 
-        Held(LockRequests requests, Fence fence, boolean isShared, Duration ttl, long sentNanos) {
+        Held(LockRequests requests, Fence fence, Duration ttl, long sentNanos) {
             super("lock " + fence.lock(), ttl, sentNanos);
             this.requests = requests;
             this.fence = fence;
-            this.isShared = isShared;
         }
 
         @Override
         boolean sendRenewal(Duration attemptLimit) {
-            if (isShared && !hasTimeLeft()) {
-                return false;
-            }
             Answer response = sender.send(fenced(requests.renew(), fence), fence.lock(), attemptLimit);
-            if (response.status() == FENCED || !LockRequests.decided(response).ok()) {
-                return false;
-            }
-            if (token(response) == fence.token()) {
-                return true;
-            }
-            JsonValue held = JsonValue.of(response);
-            boolean existed = held.has("acquired") && !held.path("acquired").asBoolean();
-            if (!existed || !isShared) {
-                try {
-                    Fence unwanted = new Fence(fence.lock(), token(response));
-                    sender.send(fenced(requests.release(), unwanted), fence.lock(), attemptLimit);
-                } catch (AshlarException leftToItsTtl) {
-                    // The caller must learn of the loss in any case.
-                }
-            }
-            return false;
+            return response.status() != FENCED
+                    && LockRequests.decided(response).ok()
+                    && token(response) == fence.token();
         }
 
         @Override
         boolean sendRelease() {
-            if (isShared && !hasTimeLeft()) {
-                return false;
-            }
             Answer response = sender.cleanUp(fenced(requests.release(), fence), fence.lock());
             if (response.status() != NOT_FOUND
                     && response.status() != FENCED

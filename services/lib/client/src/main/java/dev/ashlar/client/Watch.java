@@ -47,7 +47,6 @@ public final class Watch implements AutoCloseable {
     private RuntimeException failure;
     private volatile boolean closed;
     private volatile boolean isComplete = true;
-    private volatile boolean marksComplete;
 
     Watch(EventStream stream, String cursor) {
         this.stream = stream;
@@ -122,13 +121,6 @@ public final class Watch implements AutoCloseable {
         return isComplete;
     }
 
-    /**
-     * Returns whether the store that opened this watch last supports {@link #isComplete}. A store of 0.4.0 does not.
-     */
-    public boolean marksComplete() {
-        return marksComplete;
-    }
-
     /** Returns whether {@link #close} was called. A watch that has failed is not closed: its {@link #poll} throws. */
     public boolean isClosed() {
         return closed;
@@ -151,9 +143,7 @@ public final class Watch implements AutoCloseable {
     private void read() {
         try {
             stream.follow(event -> {
-                if (event.name().equals("open")) {
-                    marksComplete = event.json().path("marks_complete").asBoolean();
-                }
+                if (event.name().equals("open")) {}
                 add(event);
                 begun.complete(null);
             });

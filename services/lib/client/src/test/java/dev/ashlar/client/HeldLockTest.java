@@ -17,7 +17,6 @@ import dev.ashlar.client.error.UnknownOutcomeException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.awaitility.Awaitility.await;
 
 @Timeout(60)
 @Tag("slow")
@@ -190,20 +189,6 @@ class HeldLockTest {
     }
 
     @Test
-    void theExpiredHandleOfANamedOwnerSendsNothing() {
-        store.answers(200, HELD);
-        other.answers(200, HELD);
-        HeldLock lock = client.lock("l", "pod-1", TTL, Duration.ZERO).orElseThrow();
-        await().until(() -> lock.left().isNegative());
-        store.asked.clear();
-
-        assertThat(lock.release()).isFalse();
-        assertThat(lock.renew()).isFalse();
-
-        assertThat(store.asked).isEmpty();
-    }
-
-    @Test
     void aLockIsReleasedOnlyOnce() {
         store.answers(200, HELD).answers(204, "");
 
@@ -214,15 +199,14 @@ class HeldLockTest {
         assertThat(store.asked).hasSize(2);
     }
 
-    @ParameterizedTest
-    @CsvSource({"true, DELETE", "false, POST"})
-    void aLateRenewalAtAnOlderStoreReleasesOnlyAHoldThatItBegan(boolean acquired, String lastMethod) {
-        store.answers(200, HELD).answers(200, "{\"fencing_token\":9,\"acquired\":" + acquired + "}");
+    @Test
+    void aFencedRenewalIsALossAndReleasesNothing() {
+        store.answers(200, HELD).refuses(412, "fenced");
         HeldLock lock = client.lock("l", "pod-1", LONG, Duration.ZERO).orElseThrow();
 
         assertThat(lock.renew()).isFalse();
 
-        assertThat(store.asked.getLast().method()).isEqualTo(lastMethod);
+        assertThat(store.asked).extracting(ScriptedStore.Asked::method).containsExactly("POST", "POST");
     }
 
     /** The first store grants the lock after a whole TTL, and leaves later requests to the other. */

@@ -117,7 +117,6 @@ class WatchTest {
                 OPEN.replace("{}", "{\"marks_complete\":true}") + PUT + PUT.replace("}", ",\"complete\":true}"), LONG);
 
         try (Watch watch = client.watch("a")) {
-            assertThat(watch.marksComplete()).isTrue();
             assertThat(watch.poll(LONG).map(change -> watch.isComplete())).contains(false);
             assertThat(watch.poll(LONG).map(change -> watch.isComplete())).contains(true);
         }

@@ -81,10 +81,6 @@ public enum EtcdError {
     WATCH_INTERRUPTED(
             Code.UNAVAILABLE,
             "ashlar: a revision was compacted while its events were being sent; open the watch again"),
-    REVISION_TOO_LARGE(
-            Code.RESOURCE_EXHAUSTED,
-            "ashlar: the events of one revision exceed 16 MiB, the limit for a store without a replica while the leader runs"
-                    + " version 0.1. Watch at a store with a replica, or finish the upgrade"),
     NOT_FINALIZED(
             Code.FAILED_PRECONDITION,
             "ashlar: this cluster still has the data format of an older version; run `ashlar finalize` to use etcd's API"),

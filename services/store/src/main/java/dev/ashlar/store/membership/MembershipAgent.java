@@ -322,7 +322,7 @@ final class MembershipAgent implements AutoCloseable {
     private void checkCluster(RegisterResponse response) throws IOException {
         MapState known = map.state();
         if (!known.clusterId().isEmpty() && !known.clusterId().equals(response.clusterId())) {
-            // Only a coordinator before 0.5.0 registers a store that names another cluster.
+            // The coordinator refuses such a store as well. The disk must not depend on that check alone.
             throw otherCluster(coordinators.last() + " belongs to cluster " + response.clusterId());
         }
         if (known.shards() != 0 && known.shards() != response.shards()) {

@@ -144,7 +144,7 @@ final class OrderRunner implements AutoCloseable {
         }
     }
 
-    /** A coordinator before 0.6.0 would order an empty replica in place of the seed. */
+    /** Protects the seed from an order that would create an empty replica in its place. */
     private boolean isForSeed(Order order) {
         return OrderType.of(order.type()) == OrderType.CREATE_REPLICA
                 && order.members().equals(List.of(order.target()))

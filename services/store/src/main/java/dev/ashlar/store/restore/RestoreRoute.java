@@ -32,7 +32,6 @@ import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.proto.SavedRow;
 import dev.ashlar.etcd.server.FieldCount;
 import dev.ashlar.mvcc.EtcdError;
-import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.store.api.Bodies;
 import dev.ashlar.store.api.JsonText;
 import dev.ashlar.store.api.RouteSupport;
@@ -159,13 +158,7 @@ class RestoreRoute {
                     json.writeBinaryField("last_key", page.getLastKey().toByteArray());
                     json.writeStringField("backup", page.getBackup());
                 })))
-                .onFailure(failed -> calls.fail(
-                        request,
-                        failed instanceof EtcdException refused && refused.error() == EtcdError.NOT_SERVED
-                                ? new ApiException(
-                                        ErrorCode.INVALID_ARGUMENT,
-                                        "parameter 'count' needs a leader of 0.5.0 or later")
-                                : Problems.of(failed)));
+                .onFailure(failed -> calls.fail(request, Problems.of(failed)));
     }
 
     private void create(

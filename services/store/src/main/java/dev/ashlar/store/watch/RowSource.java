@@ -30,10 +30,10 @@ import dev.ashlar.store.replica.Replicas;
  */
 @Singleton
 public class RowSource {
-    /** Header by which a store says that it can read {@link HistoryRows.Row#laterKeys}. Release 0.4.0 ignores it. */
-    public static final String LATER_KEYS = "Ashlar-Later-Keys";
+    /** Header without which a store of 0.7.0 leaves out {@link HistoryRows.Row#laterKeys}. */
+    private static final String LATER_KEYS = "Ashlar-Later-Keys";
 
-    /** Header of a response whose shard is being restored. Releases before 0.7.0 neither send nor read it. */
+    /** Header of a response whose shard is being restored. */
     public static final String RESTORING = "Ashlar-Restoring";
 
     /** Staleness up to which the local replica is used, in milliseconds. */

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.UnaryOperator;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,19 +24,8 @@ class EndOfEntryTest {
     @ValueSource(ints = {1, 100_000})
     void everyPrefixAndKeyHasExactlyOneLastEvent(int valueBytes) throws IOException {
         try (KvFixture kv = entry(valueBytes)) {
-            assertExact(read(kv, rows -> rows), 0);
-            assertExact(read(kv, rows -> HistoryRows.decode(rows.encode(true)).orElseThrow()), 0);
-        }
-    }
-
-    @Test
-    void partsFromAnOlderStoreHaveNoLastEventBeforeTheFinalPart() throws IOException {
-        try (KvFixture kv = entry(100_000)) {
-            List<HistoryEvent> events =
-                    read(kv, rows -> HistoryRows.decode(rows.encode(false)).orElseThrow());
-
-            assertThat(events.subList(0, 84)).noneMatch(event -> event.isLastOfKey() || event.isLastBelow(event.key()));
-            assertExact(events, 84);
+            assertExact(read(kv, rows -> rows));
+            assertExact(read(kv, rows -> HistoryRows.decode(rows.encode()).orElseThrow()));
         }
     }
 
@@ -66,8 +54,8 @@ class EndOfEntryTest {
         return events.subList(0, CHANGES);
     }
 
-    private static void assertExact(List<HistoryEvent> events, int from) {
-        for (int i = from; i < events.size(); i++) {
+    private static void assertExact(List<HistoryEvent> events) {
+        for (int i = 0; i < events.size(); i++) {
             HistoryEvent event = events.get(i);
             List<String> later =
                     events.stream().skip(i + 1L).map(HistoryEvent::key).toList();

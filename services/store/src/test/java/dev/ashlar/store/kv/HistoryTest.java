@@ -39,8 +39,7 @@ class HistoryTest {
     private static List<String> events(KvStateMachine shard, long after) throws IOException {
         HistoryRows rows = shard.reader().history(after, 1 << 20);
         assertThat(rows.compacted()).isFalse();
-        assertThat(HistoryRows.decode(rows.encode(true)).orElseThrow().after(after))
-                .hasSameSizeAs(rows.after(after));
+        assertThat(HistoryRows.decode(rows.encode()).orElseThrow().after(after)).hasSameSizeAs(rows.after(after));
         return rows.after(after).stream()
                 .map(event -> event.revision() + " " + event.kind() + " " + event.key()
                         + event.item()

@@ -72,7 +72,7 @@ class MigrationTest {
                 .map(submission -> new KvSubmission(submission.envelope(), record))
                 .toList());
         results.add(Arrays.toString(
-                kv.shard.reader().history(before, Integer.MAX_VALUE).encode(false)));
+                kv.shard.reader().history(before, Integer.MAX_VALUE).encode()));
         return results;
     }
 

@@ -40,9 +40,9 @@ class ReleasedBytesTest {
     @ParameterizedTest
     @CsvSource(textBlock = """
             SHARED_TABLE, commands=9ff7eb714651 results=b951344bc370 rows=8930e4431f64ac16 page=24c073082498 \
-            history=64f7614a13c8 history-with-later-keys=241a3131037d section=e0d15d346164 compact-section=6d6d59ef245a
+            history-with-later-keys=241a3131037d section=e0d15d346164 compact-section=6d6d59ef245a
             OWN_TABLE, commands=9ff7eb714651 results=5c51622210a4 rows=613cb217ccab1877 page=59c933df5523 \
-            history=3c147d6b889a history-with-later-keys=b98dd9159076 section=604c89b0cde7 compact-section=604c89b0cde7
+            history-with-later-keys=b98dd9159076 section=604c89b0cde7 compact-section=604c89b0cde7
             """)
     void theSameCommandsGiveTheBytesOfTheRelease(KvFixture.Rules rules, String digests) throws IOException {
         List<GroupResult> results = new ArrayList<>();
@@ -65,8 +65,7 @@ class ReleasedBytesTest {
                             "results=" + digest(CommandWire.told(results)),
                             "rows=" + Long.toHexString(kv.shard.checksum().checksum()),
                             "page=" + digest(KvFrames.page(page)),
-                            "history=" + digest(history.encode(false)),
-                            "history-with-later-keys=" + digest(history.encode(true)),
+                            "history-with-later-keys=" + digest(history.encode()),
                             "section=" + digest(section(reader, false)),
                             "compact-section=" + digest(section(reader, true))))
                     .containsExactly(digests.split(" "));

@@ -119,9 +119,10 @@ class StatusWatchTest {
     }
 
     @Test
-    void aServerOfTheLastReleaseIsShownWithoutFigures() {
+    void aViewWithoutATimelineIsShownWithoutFigures() {
         try (FakeStore store = new FakeStore().answers(200, """
-                {"source":"store-0","health":"ok","stores":[{"name":"store-0","state":"down","version":"0.1.0"}]}""")) {
+                {"source":"store-0","health":"degraded","problems":["store-0 is down"],
+                 "stores":[{"name":"store-0","state":"down","version":"0.7.0"}]}""")) {
             assertThat(Ran.ashlar("status", "-w", "--frames", "1", "-e", store.url())
                             .out())
                     .contains("health degraded", "! store-0 is down", "No timeline");

@@ -9,7 +9,7 @@ import java.util.List;
  * @param enabled whether the stores expect an archiver
  * @param toMs 0 while no period is known
  * @param gaps number of gaps within the period
- * @param warnings codes of {@link ArchiveWarning}; release 0.3.0 neither sends nor reads them
+ * @param warnings codes of {@link ArchiveWarning}
  */
 public record ArchiveStatus(boolean enabled, long fromMs, long toMs, int gaps, List<String> warnings) {
     /**

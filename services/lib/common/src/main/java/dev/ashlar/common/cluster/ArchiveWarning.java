@@ -11,7 +11,7 @@ public enum ArchiveWarning {
     EXPIRY_FAILING("expired objects cannot be deleted"),
     CLOCK_SKEW("the archiver's clock differs from the stores' by more than 2 s, and so does the time of a recovery");
 
-    /** Request header with the codes, separated by commas. Release 0.3.0 ignores it, and would refuse a parameter. */
+    /** Request header with the codes, separated by commas. */
     public static final String HEADER = "Ashlar-Archive-Warnings";
 
     /** Response header with the store's clock, in milliseconds since 1970. */

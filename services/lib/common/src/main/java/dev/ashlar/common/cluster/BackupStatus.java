@@ -7,6 +7,6 @@ package dev.ashlar.common.cluster;
  * @param lastSuccessMs when a Job last succeeded; 0 if none has
  */
 public record BackupStatus(long scheduledSinceMs, long lastSuccessMs) {
-    /** The status without a CronJob, in any view other than the leading coordinator's, and from an older version. */
+    /** The status without a CronJob, and in any view other than the leading coordinator's. */
     public static final BackupStatus NONE = new BackupStatus(0, 0);
 }

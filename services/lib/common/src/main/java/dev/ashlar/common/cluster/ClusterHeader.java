@@ -2,7 +2,7 @@ package dev.ashlar.common.cluster;
 
 /**
  * The HTTP header in which a request names the cluster that it is meant for. A member of that cluster repeats the id in
- * its response. Releases before 0.5.0 neither send nor read the header.
+ * its response.
  */
 public final class ClusterHeader {
     public static final String NAME = "Ashlar-Cluster";
@@ -14,7 +14,7 @@ public final class ClusterHeader {
     public static final String OTHER = "other";
 
     /**
-     * The header in which a store or coordinator states its name and its advertised address, since 0.6.0. A response
+     * The header in which a store or coordinator states its name and its advertised address. A response
      * that refuses that sender has this header too, in addition to the value {@link #OTHER}.
      */
     public static final String SENDER = "Ashlar-Sender";

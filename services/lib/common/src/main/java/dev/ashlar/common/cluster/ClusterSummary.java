@@ -8,6 +8,6 @@ package dev.ashlar.common.cluster;
  * @param faultTolerance how many more stores may fail before a shard loses its quorum; -1 when unknown
  */
 public record ClusterSummary(String text, boolean progressing, int faultTolerance) {
-    /** The summary in the view of any process other than the leading coordinator, or of an older version. */
+    /** The summary in the view of any process other than the leading coordinator. */
     public static final ClusterSummary NONE = new ClusterSummary("", false, -1);
 }

@@ -19,7 +19,7 @@ public record CoordinatorInfo(
         String phase,
         String phaseReason) {
 
-    /** A coordinator of an older version reports no phase. It is then derived from {@code silent}. */
+    /** A missing phase is derived from {@code silent}. */
     public CoordinatorInfo {
         version = version == null ? "" : version;
         phase = phase == null || phase.isEmpty() ? (silent ? Phase.DOWN : Phase.SERVING).word() : phase;

@@ -21,8 +21,9 @@ public record ProcessReport(
         List<String> warnings,
         String node,
         String zone) {
-    /** The report assumed for a coordinator of an older version, which reports only that it runs. */
-    public static final ProcessReport UNKNOWN = new ProcessReport("", 0, Phase.SERVING.word(), "", "", List.of());
+    /** The report assumed for a coordinator that has sent none. */
+    public static final ProcessReport UNKNOWN =
+            new ProcessReport("", 0, Phase.SERVING.word(), "", "", List.of(), List.of(), "", "");
 
     public ProcessReport {
         version = version == null ? "" : version;
@@ -32,11 +33,5 @@ public record ProcessReport(
         warnings = warnings == null ? List.of() : List.copyOf(warnings);
         node = node == null ? "" : node;
         zone = zone == null ? "" : zone;
-    }
-
-    /** A report as releases before 0.6.0 send it. */
-    public ProcessReport(
-            String version, long incarnation, String phase, String phaseReason, String crash, List<String> alarms) {
-        this(version, incarnation, phase, phaseReason, crash, alarms, List.of(), "", "");
     }
 }

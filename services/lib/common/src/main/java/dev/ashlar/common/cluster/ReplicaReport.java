@@ -7,7 +7,7 @@ import java.util.List;
  * {@code leaderReplica} is 0 when no leader is known; {@code lagEntries} is the number of committed entries not yet
  * applied; {@code members} is the membership that this replica has applied.
  *
- * @param progress on the leader, the replication progress of each member; null from release 0.3.0 and earlier
+ * @param progress on the leader, the replication progress of each member
  */
 public record ReplicaReport(
         int shard,

@@ -3,7 +3,7 @@ package dev.ashlar.common.cluster;
 /**
  * The data format of a shard's rows.
  *
- * @param format 0 when it is unknown, as from stores of release 0.1.0
+ * @param format 0 when it is unknown
  * @param migration progress of the migration to the format of the cluster, or why it waits; empty without one. Before
  *     {@code finalize} it is empty unless the replica lacks the disk space for the next format, or reports
  *     {@link #QUOTA_REACHED}

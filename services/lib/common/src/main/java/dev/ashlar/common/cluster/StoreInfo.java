@@ -30,7 +30,7 @@ public record StoreInfo(
         long lagEntries,
         long capacityBytes) {
 
-    /** A coordinator of an older version reports no phase. It is then derived from the state. */
+    /** A missing phase, as in an old {@code map.json}, is derived from the state. */
     public StoreInfo {
         load = load == null ? StoreLoad.UNKNOWN : load;
         phaseReason = phaseReason == null ? "" : phaseReason;

@@ -22,7 +22,7 @@ import dev.ashlar.common.Limits;
  *   <li>A process sends its name and advertised address in each request to a peer, and in each Raft handshake. The
  *       socket's address is never compared, since proxies and NAT change it.
  *   <li>The receiver refuses the sender if that address differs from the one it has on record for the name.
- *   <li>An unknown name is admitted, and so is a sender without this information, such as a release before 0.6.0.
+ *   <li>An unknown name is admitted, and so is a sender without this information.
  *   <li>Each check looks the address up again, so a process that has moved is admitted once it has reported its new
  *       address to the coordinators and they have updated the map. A clone must therefore be configured with its own
  *       coordinators.

@@ -33,9 +33,6 @@ import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
  */
 @Singleton
 class ChangeFeed {
-    /** A page is parsed, encoded, and copied to the connection. */
-    private static final long COPIES = 3;
-
     private final LocalKeyspaces local;
     private final LeaderCalls leader;
     private final Permissions permissions;
@@ -78,7 +75,7 @@ class ChangeFeed {
 
     private Future<Changes> fromLeader(int number, ChangeQuery query) {
         return leader.changes(number, ForwardedChanges.request(query))
-                .map(response -> ForwardedChanges.page(query, response.toByteArray()));
+                .map(response -> ForwardedChanges.page(response.toByteArray()));
     }
 
     /** For a keyspace with etcd's users, whose changes the leader does not pass on. */
@@ -114,45 +111,18 @@ class ChangeFeed {
     }
 
     private void serve(int number, ChangesRequest request, Promise<ByteString> response) {
-        if (request.getBytesMax() > 0) {
-            int bytesMax = Math.min(request.getBytesMax(), ChangePages.PAGE_BYTES);
-            boolean isSmall = request.getStrict() && bytesMax <= ChangePages.SMALL_PAGE_BYTES;
-            ChangeQuery query = new ChangeQuery(
-                    request.getRevision(), request.getChange(), request.getPrevKv(), bytesMax, request.getStrict());
-            send(number, query, isSmall ? Budget.SMALL_BYTES : ChangePages.PAGE_RESERVED_BYTES, false, response);
-            return;
-        }
-        // A store of version 0.1 takes only whole revisions. Most of them fit into a page.
-        Promise<ByteString> page = Promise.promise();
-        page.future().onComplete(response::complete, cause -> {
-            if (cause instanceof EtcdException refused && refused.error() == EtcdError.ANSWER_TOO_LARGE) {
-                int bytesMax = ForwardedChanges.WHOLE_BYTES_MAX;
-                send(number, whole(request, bytesMax), COPIES * bytesMax, true, response);
-            } else {
-                response.fail(cause);
-            }
-        });
-        send(number, whole(request, ChangePages.PAGE_BYTES), ChangePages.PAGE_RESERVED_BYTES, true, page);
-    }
-
-    private static ChangeQuery whole(ChangesRequest request, int bytesMax) {
-        return new ChangeQuery(request.getRevision(), 0, request.getPrevKv(), bytesMax, false);
-    }
-
-    private void send(int number, ChangeQuery query, long bytes, boolean mustBeWhole, Promise<ByteString> response) {
+        int bytesMax = Math.clamp(request.getBytesMax(), 1, ChangePages.PAGE_BYTES);
+        boolean isSmall = request.getStrict() && bytesMax <= ChangePages.SMALL_PAGE_BYTES;
+        ChangeQuery query = new ChangeQuery(
+                request.getRevision(), request.getChange(), request.getPrevKv(), bytesMax, request.getStrict());
         EtcdLoad.reserve(
                         load.ofKeyspace(number),
                         Resource.RESPONSE_BYTES,
-                        bytes,
+                        isSmall ? Budget.SMALL_BYTES : ChangePages.PAGE_RESERVED_BYTES,
                         Promise.<Void>promise().future())
                 .onFailure(response::fail)
                 .onSuccess(memory -> local.changes(number, query)
-                        .map(page -> {
-                            if (mustBeWhole && page.isPartial()) {
-                                throw EtcdError.ANSWER_TOO_LARGE.exception();
-                            }
-                            return UnsafeByteOperations.unsafeWrap(ForwardedChanges.response(page));
-                        })
+                        .map(page -> UnsafeByteOperations.unsafeWrap(ForwardedChanges.response(page)))
                         .onComplete(encoded -> {
                             try (memory) {
                                 response.handle(encoded);

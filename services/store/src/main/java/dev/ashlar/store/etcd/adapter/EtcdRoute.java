@@ -71,7 +71,7 @@ public class EtcdRoute {
 
     /** In place of a method: the next keys of the copy of an etcd. */
     static final String COPIED = "COPIED";
-    /** In place of a method: a page of the count of keys. A leader before 0.5.0 responds with {@code NOT_SERVED}. */
+    /** In place of a method: a page of the count of keys. */
     static final String COUNT = "COUNT";
     /** In place of a method: the keyspaces. */
     static final String REPORT = "REPORT";

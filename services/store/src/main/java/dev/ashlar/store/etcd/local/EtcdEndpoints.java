@@ -28,7 +28,7 @@ import dev.ashlar.store.etcd.local.MemberUrls.Endpoint;
 
 /**
  * Where the stores serve etcd's API. The map of the cluster does not have that port, so each store tells its own at {@code GET
- * /internal/v1/etcd-port}: 0 for none. Version 0.1.0 lacks the route. On event loops.
+ * /internal/v1/etcd-port}: 0 for none. On event loops.
  */
 @Singleton
 class EtcdEndpoints {

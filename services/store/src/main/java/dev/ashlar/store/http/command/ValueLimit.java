@@ -28,8 +28,8 @@ import dev.ashlar.store.kv.command.TxnOp;
 class ValueLimit {
     /**
      * The first bytes of every batch request that the restore tool sends ({@code KeyWriter}). Restores are exempt from
-     * the value size limit, and these bytes identify those that lack {@code ?restore=true}. The tool, including that of
-     * release 0.5.0, omits the parameter when it restores only a key prefix: a full restore blocks all other writes,
+     * the value size limit, and these bytes identify those that lack {@code ?restore=true}. The tool
+     * omits the parameter when it restores only a key prefix: a full restore blocks all other writes,
      * and the parameter would bypass that block.
      */
     private static final byte[] RESTORE_BODY = "{\"items\":[{\"value\":\"".getBytes(StandardCharsets.US_ASCII);

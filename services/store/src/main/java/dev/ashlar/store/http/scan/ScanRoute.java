@@ -14,8 +14,6 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -77,7 +75,6 @@ public class ScanRoute {
     private final ClusterMap map;
     private final ShardPages pages;
     private final Membership membership;
-    private final ObjectMapper json;
     private final AccessRoute access;
     private final ScanThreads threads;
     private final KeyScopes scopes;
@@ -89,7 +86,6 @@ public class ScanRoute {
             ShardPages pages,
             ScanThreads threads,
             Membership membership,
-            ObjectMapper json,
             AccessRoute access,
             KeyScopes scopes) {
         this.vertx = vertx;
@@ -97,7 +93,6 @@ public class ScanRoute {
         this.pages = pages;
         this.threads = threads;
         this.membership = membership;
-        this.json = json;
         this.access = access;
         this.scopes = scopes;
     }
@@ -216,10 +211,8 @@ public class ScanRoute {
     private void shardPage(
             HttpServerRequest request, int shard, KeyspaceRef keyspace, ScanRequest scan, Reservation memory) {
         Context context = vertx.getOrCreateContext();
-        boolean frames = ShardPages.FRAMES.equals(request.getHeader(HttpHeaders.ACCEPT));
         var unused = pages.localPage(shard, keyspace, scan)
-                .thenCompose(
-                        page -> threads.run(keyspace, () -> PageText.of(frames ? KvFrames.page(page) : json(page))))
+                .thenCompose(page -> threads.run(keyspace, () -> PageText.of(KvFrames.page(page))))
                 .whenComplete((page, failed) -> context.runOnContext(now -> {
                     OptionalLong timeMs = pages.shardTimeMs(shard);
                     if (failed != null) {
@@ -230,7 +223,7 @@ public class ScanRoute {
                         memory.resize(page.length());
                         HttpServerResponse response = request.response();
                         response.putHeader(Headers.SHARD_TIME_MS, Long.toString(timeMs.getAsLong()))
-                                .putHeader(HttpHeaders.CONTENT_TYPE, frames ? ShardPages.FRAMES : Headers.JSON)
+                                .putHeader(HttpHeaders.CONTENT_TYPE, ShardPages.FRAMES)
                                 .putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(page.length()));
                         new PageWriter(vertx, request, Limits.STALLED_CLIENT_MS).write(page, response::end);
                     }
@@ -242,18 +235,6 @@ public class ScanRoute {
             return Integer.parseInt(text);
         }
         throw new ApiException(ErrorCode.INVALID_ARGUMENT, "there is no shard '" + text + "'");
-    }
-
-    /**
-     * Encodes a page of a local shard's keys as JSON, for another store that is listing keys for its client. Only
-     * stores of earlier releases need JSON; newer ones request a binary encoding ({@code KvFrames}).
-     */
-    private byte[] json(ScanPage page) {
-        try {
-            return json.writeValueAsBytes(ScanPageWire.of(page));
-        } catch (JsonProcessingException bug) {
-            throw new IllegalStateException("a page cannot be encoded", bug);
-        }
     }
 
     private static ApiException problem(Throwable failed) {

@@ -1,6 +1,5 @@
 package dev.ashlar.store.http.scan;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -9,7 +8,6 @@ import java.util.function.Function;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vertx.core.Context;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
@@ -44,8 +42,8 @@ import dev.ashlar.store.replica.Replicas;
 @Singleton
 public class ShardPages {
     /**
-     * Media type by which a store asks another for scan results in binary form ({@link KvFrames#page}). Stores of
-     * earlier releases ignore it, and respond with JSON.
+     * Media type of scan results between stores ({@link KvFrames#page}). A store of 0.7.0 sends this form only if
+     * {@code Accept} names it.
      */
     static final String FRAMES = "application/vnd.ashlar.page";
 
@@ -63,7 +61,6 @@ public class ShardPages {
     private final LeaderChanges changes;
     private final Forwarder forwarder;
     private final Membership membership;
-    private final ObjectMapper json;
 
     @Inject
     ShardPages(
@@ -74,8 +71,7 @@ public class ShardPages {
             Leaders leaders,
             LeaderChanges changes,
             Forwarder forwarder,
-            Membership membership,
-            ObjectMapper json) {
+            Membership membership) {
         this.vertx = vertx;
         this.map = map;
         this.replicas = replicas;
@@ -84,7 +80,6 @@ public class ShardPages {
         this.changes = changes;
         this.forwarder = forwarder;
         this.membership = membership;
-        this.json = json;
     }
 
     /**
@@ -126,8 +121,7 @@ public class ShardPages {
     private CompletableFuture<ScanPage> page(
             Replica replica, int shard, KeyspaceRef keyspace, ScanRequest request, Context loop) {
         if (replica != null && replica.leads()) {
-            return local(replica, keyspace, request)
-                    .thenApply(own -> byWallClock(own, OptionalLong.of(replica.nowMs())));
+            return local(replica, keyspace, request).thenApply(own -> byWallClock(own, replica.nowMs()));
         }
         return replica != null && replica.mayAnswerReads()
                 ? ofFollower(replica, keyspace, request, loop)
@@ -179,14 +173,13 @@ public class ShardPages {
      * Converts the expiry times of listed keys from their shard's TTL clock to this store's wall clock, so that shards
      * can be merged. TTL clocks differ because each pauses while its shard has no leader.
      *
-     * @param shardTimeMs the TTL clock's current time. Empty if the leader's release is too old to report the time; the
-     *     expiry times are then dropped
+     * @param shardTimeMs the TTL clock's current time
      */
-    static ScanPage byWallClock(ScanPage page, OptionalLong shardTimeMs) {
+    static ScanPage byWallClock(ScanPage page, long shardTimeMs) {
         if (!hasTtl(page)) {
             return page;
         }
-        long aheadMs = System.currentTimeMillis() - shardTimeMs.orElse(0);
+        long aheadMs = System.currentTimeMillis() - shardTimeMs;
         return new ScanPage(
                 page.items().stream()
                         .map(item -> item.expiresAtMs() == 0
@@ -197,7 +190,7 @@ public class ShardPages {
                                         item.contentType(),
                                         item.revision(),
                                         item.createRevision(),
-                                        shardTimeMs.isPresent() ? item.expiresAtMs() + aheadMs : 0,
+                                        item.expiresAtMs() + aheadMs,
                                         item.isLeased()))
                         .toList(),
                 page.more(),
@@ -245,27 +238,15 @@ public class ShardPages {
         if (response.status() != 200) {
             throw LeaderWait.noLeader(shard, "leadership is moving");
         }
-        return decode(shard, response.headers(), response.body().getBytes(), json);
+        return decode(shard, response.headers(), response.body().getBytes());
     }
 
-    /**
-     * Decodes a page of keys from a shard's leader. Computing the keys' TTLs needs the header
-     * {@code Ashlar-Shard-Time-Ms}, which releases up to 0.5.0 omit from a binary response if they lose leadership
-     * during the read. This method then throws {@code no_leader}, so that the page is requested again.
-     */
-    static ScanPage decode(int shard, MultiMap headers, byte[] body, ObjectMapper json) {
-        boolean isFramed = FRAMES.equals(headers.get(HttpHeaders.CONTENT_TYPE));
-        String timeMs = headers.get(Headers.SHARD_TIME_MS);
-        if (isFramed && timeMs == null) {
-            throw LeaderWait.noLeader(shard, "leadership is moving");
-        }
+    /** Decodes a page of keys from a shard's leader. The keys' TTLs are relative to {@code Ashlar-Shard-Time-Ms}. */
+    static ScanPage decode(int shard, MultiMap headers, byte[] body) {
         try {
-            ScanPage page = isFramed
-                    ? KvFrames.readPage(body)
-                            .orElseThrow(() -> new IllegalArgumentException("the response is not a valid page"))
-                    : json.readValue(body, ScanPageWire.class).toPage();
-            return byWallClock(page, timeMs == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(timeMs)));
-        } catch (IOException | RuntimeException garbled) {
+            return byWallClock(
+                    KvFrames.readPage(body).orElseThrow(), Long.parseLong(headers.get(Headers.SHARD_TIME_MS)));
+        } catch (RuntimeException garbled) {
             throw new ApiException(ErrorCode.INTERNAL, "the leader of shard " + shard + " gave no valid page");
         }
     }

@@ -79,8 +79,7 @@ public class ShardHistoryRoute {
     }
 
     private void send(HttpServerRequest request, Replica replica, long after, int bytes, Reservation memory) {
-        boolean withLaterKeys = request.headers().contains(RowSource.LATER_KEYS);
-        vertx.executeBlocking(() -> replica.kv().history(after, bytes).encode(withLaterKeys), false)
+        vertx.executeBlocking(() -> replica.kv().history(after, bytes).encode(), false)
                 .onComplete(read -> {
                     if (logins.closesKeyTable(replica)) {
                         ProblemAnswer.send(request, KeyspaceRef.loginRequired());

@@ -62,8 +62,8 @@ enum SseText implements Filter.Encoding {
 
     /**
      * Formats {@code open}, the first event of a watch, with the starting cursor. It also announces that this server
-     * marks the last event of each atomic group of changes, such as a transaction, as {@code complete}. Clients cannot
-     * assume this, since release 0.4.0 sends no such marks.
+     * marks the last event of each atomic group of changes, such as a transaction, as {@code complete}. The client of
+     * 0.7.0 requires this announcement.
      */
     static String open(String cursor) {
         String data = JsonText.object(json -> {

@@ -392,7 +392,7 @@ public final class History {
                     out.block(events.block(Integer.MAX_VALUE));
                 }
             }
-            return Rows.good(events, new HistoryRows.Row(meta.first(), out.toBytes(), Optional.of(laterKeys)));
+            return Rows.good(events, new HistoryRows.Row(meta.first(), out.toBytes(), laterKeys));
         }
     }
 }

@@ -21,10 +21,10 @@ public record HistoryRows(List<Row> rows, long revision, boolean compacted) {
      * Row whose first event has the revision {@code first}.
      *
      * @param laterKeys for a part of a large row, the {@linkplain LaterKeys#nearest nearest keys} of the later parts; no keys
-     *     when the row ends its log entry. Empty when a store of 0.4.0 has sent a row that may be a part
+     *     when the row ends its log entry
      */
     @SuppressWarnings("ArrayRecordComponent") // The bytes come from the database, and nobody changes them.
-    public record Row(long first, byte[] bytes, Optional<List<String>> laterKeys) {
+    public record Row(long first, byte[] bytes, List<String> laterKeys) {
         /** Revision of the row's last event. */
         public long last() throws IOException {
             ByteReader in = new ByteReader(bytes, 0, bytes.length);
@@ -55,14 +55,10 @@ public record HistoryRows(List<Row> rows, long revision, boolean compacted) {
         }
     }
 
-    /** Values of the first byte of the encoded form. Release 0.4.0 knows the first two. */
-    private static final int PLAIN = 0;
-
+    /** Values of the first byte of the encoded form. */
     private static final int COMPACTED = 1;
-    private static final int WITH_LATER_KEYS = 2;
 
-    /** Upper bound for the bytes by which a stored event is larger than the one that readers get. */
-    private static final int REFERENCE_BYTES = 32;
+    private static final int WITH_LATER_KEYS = 2;
 
     private static final HistoryEvent.Kind[] KINDS = HistoryEvent.Kind.values();
 
@@ -72,7 +68,7 @@ public record HistoryRows(List<Row> rows, long revision, boolean compacted) {
         for (Row row : rows) {
             int from = events.size();
             row.addTo(events, revision);
-            row.laterKeys().ifPresent(later -> LaterKeys.annotate(events.subList(from, events.size()), later));
+            LaterKeys.annotate(events.subList(from, events.size()), row.laterKeys());
         }
         return events;
     }
@@ -90,24 +86,17 @@ public record HistoryRows(List<Row> rows, long revision, boolean compacted) {
         return new HistoryEvent(revision, KINDS[kind], key, Optional.of(Rows.item(key, row)));
     }
 
-    /**
-     * Encodes the rows of the local replica for another store.
-     *
-     * @param withLaterKeys whether that store can read {@link Row#laterKeys}
-     */
-    public byte[] encode(boolean withLaterKeys) {
+    /** Encodes the rows of the local replica for another store. */
+    public byte[] encode() {
         ByteWriter out = new ByteWriter(
                 32 + rows.stream().mapToInt(row -> row.bytes().length + 16).sum());
-        out.one(compacted ? COMPACTED : withLaterKeys ? WITH_LATER_KEYS : PLAIN);
+        out.one(compacted ? COMPACTED : WITH_LATER_KEYS);
         out.varint(revision);
         for (Row row : rows) {
             out.varint(row.first());
             out.block(row.bytes());
-            if (withLaterKeys) {
-                List<String> later = row.laterKeys().orElseThrow();
-                out.varint(later.size());
-                later.forEach(out::text);
-            }
+            out.varint(row.laterKeys().size());
+            row.laterKeys().forEach(out::text);
         }
         return out.toBytes();
     }
@@ -121,12 +110,10 @@ public record HistoryRows(List<Row> rows, long revision, boolean compacted) {
         while (!in.bad() && !in.finished()) {
             long first = in.varint();
             byte[] row = in.block(bytes.length);
-            rows.add(new Row(
-                    first,
-                    row,
-                    form == WITH_LATER_KEYS ? Optional.of(keys(in)) : inferLaterKeys(first, row, revision)));
+            rows.add(new Row(first, row, keys(in)));
         }
-        return in.bad() ? Optional.empty() : Optional.of(new HistoryRows(rows, revision, form == COMPACTED));
+        boolean isValid = !in.bad() && (form == COMPACTED || form == WITH_LATER_KEYS);
+        return isValid ? Optional.of(new HistoryRows(rows, revision, form == COMPACTED)) : Optional.empty();
     }
 
     private static List<String> keys(ByteReader in) {
@@ -135,14 +122,5 @@ public record HistoryRows(List<Row> rows, long revision, boolean compacted) {
             keys.add(in.text(Limits.KEY_BYTES_MAX));
         }
         return keys;
-    }
-
-    /** A row surely ends its log entry if it is the newest one, or smaller than a full part. */
-    private static Optional<List<String>> inferLaterKeys(long first, byte[] row, long revision) {
-        ByteReader in = new ByteReader(row, 0, row.length);
-        in.varint();
-        long count = in.varint();
-        boolean endsEntry = first + count > revision || row.length + count * REFERENCE_BYTES < History.PART_BYTES;
-        return endsEntry ? Optional.of(List.of()) : Optional.empty();
     }
 }

@@ -1,9 +1,7 @@
 package dev.ashlar.store.http.scan;
 
 import java.util.List;
-import java.util.OptionalLong;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import org.junit.jupiter.api.Test;
@@ -25,7 +23,7 @@ class ShardPagesTest {
     @Test
     void itemsExpireByTheWallClockWhateverTheTimeOfTheirShard() {
         long beforeMs = System.currentTimeMillis();
-        ScanPage page = ShardPages.byWallClock(PAGE, OptionalLong.of(2_000));
+        ScanPage page = ShardPages.byWallClock(PAGE, 2_000);
 
         assertThat(page.items().getFirst().expiresAtMs())
                 .isBetween(beforeMs + 3_000, System.currentTimeMillis() + 3_000);
@@ -34,21 +32,15 @@ class ShardPagesTest {
     }
 
     @Test
-    void nothingIsSaidWhenTheTimeOfTheShardIsNotKnown() {
-        assertThat(ShardPages.byWallClock(PAGE, OptionalLong.empty()).items())
-                .allMatch(item -> item.expiresAtMs() == 0);
-    }
-
-    @Test
-    void aPageIsRequestedAgainWhenItsSenderLostTheLeadershipDuringTheRead() {
+    void aPageWithoutTheTimeOfItsShardIsRefused() {
         MultiMap headers = MultiMap.caseInsensitiveMultiMap().set(HttpHeaders.CONTENT_TYPE, ShardPages.FRAMES);
 
-        assertThatThrownBy(() -> ShardPages.decode(0, headers, KvFrames.page(PAGE), new ObjectMapper()))
+        assertThatThrownBy(() -> ShardPages.decode(0, headers, KvFrames.page(PAGE)))
                 .isInstanceOfSatisfying(
-                        ApiException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_LEADER));
+                        ApiException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INTERNAL));
 
         headers.set(Headers.SHARD_TIME_MS, "2000");
-        ScanPage page = ShardPages.decode(0, headers, KvFrames.page(PAGE), new ObjectMapper());
+        ScanPage page = ShardPages.decode(0, headers, KvFrames.page(PAGE));
         assertThat(page.items().getFirst().expiresAtMs()).isPositive();
     }
 

@@ -195,9 +195,6 @@ class BesideTest {
         assertThat(refusal("gitops/overlays/production copy")).contains("not filled in");
         assertThat(user.run("! " + BESIDE + "sites/kv")).contains("FOLDER NAME [TIME [TIMELINE]]");
         assertThat(user.git("status", "--porcelain")).isEmpty();
-
-        user.replace("sites/kv/kustomization.yaml", "production/base", "production/base?ref=v0.5.0");
-        assertThat(refusal("sites/kv copy")).contains("manifests of 0.6.0");
     }
 
     private String refusal(String arguments) throws Exception {

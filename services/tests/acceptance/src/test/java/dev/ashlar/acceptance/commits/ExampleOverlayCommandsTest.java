@@ -161,16 +161,6 @@ class ExampleOverlayCommandsTest {
                 .contains("partition 0, Synced, but the cluster is Progressing");
     }
 
-    @Test
-    void aBaseWithoutTheComponentRollingCannotSwitchToIt() throws Exception {
-        deploy("partitioned");
-        user.replace(folder + "/kustomization.yaml", "production/base", "production/base?ref=v0.5.0");
-        user.push();
-
-        assertThat(user.refused("OVERLAY=" + folder + " bin/rollout switch rolling"))
-                .contains("needs the manifests of 0.6.0");
-    }
-
     /** Runs the lines of the README that fill in the overlay and push it. */
     private void deploy(String name) throws Exception {
         folder = "gitops/overlays/" + name;

@@ -133,16 +133,4 @@ class LoginsOverlayTest {
         assertThat(user.run("! FOR=shop/api bin/keyspace team-a")).contains("set OVERLAY");
         assertThat(user.git("status", "--porcelain")).isEmpty();
     }
-
-    @Test
-    void theBaseOfAnEarlierReleaseIsRefused() throws Exception {
-        String old = "git init -q ../mine && cd ../mine && REPO_URL=https://git.example/mine BASE_REF=v0.6.0"
-                + " BASE_URL=https://git.example/ashlar ../clone/gitops/production/make-overlay old r.example";
-
-        assertThat(user.run("! (" + old + " --logins)")).contains("0.7.0 or later");
-        user.run(old);
-        assertThat(user.run("! FOR=shop/api OVERLAY=../mine/old bin/keyspace team-a"))
-                .contains("0.7.0 or later");
-        assertThat(user.file("../mine/old/keyspaces")).doesNotExist();
-    }
 }

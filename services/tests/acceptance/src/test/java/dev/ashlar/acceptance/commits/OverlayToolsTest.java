@@ -119,11 +119,6 @@ class OverlayToolsTest {
     @Test
     void onlyNewFoldersMakeCheckpoints() throws Exception {
         assertThat(user.render("gitops/overlays/production").toString()).doesNotContain("ASHLAR_CHECKPOINT");
-        user.run("git init -q ../mine && cd ../mine && REPO_URL=https://git.example/mine.git"
-                + " BASE_URL=https://git.example/ashlar.git BASE_REF=v0.5.0"
-                + " ../clone/gitops/production/make-overlay old r.example");
-        assertThat(user.file("../mine/old/kustomization.yaml")).content().doesNotContain("checkpoints", "pods.yaml");
-        assertThat(user.file("../mine/old/pods.yaml")).doesNotExist();
 
         user.run(MAKE + "r.example recover && for name in rolling partitioned recovery production; do"
                 + " gitops/production/make-overlay gitops/overlays/$name r.example || exit; done");

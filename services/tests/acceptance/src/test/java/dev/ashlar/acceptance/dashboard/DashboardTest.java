@@ -136,15 +136,15 @@ class DashboardTest extends Dashboard {
         browser.load(page);
         browser.awaitText("follows; press it");
         changeCluster("view.stores[0].load = {reads_per_s: 12.5, writes_per_s: 3, failed_per_s: 0.25, p99_ms: 5};"
-                + " view.coordinators = [{name: 'c-1', http_address: 'a:1', leader: false, silent: true},"
-                + " {name: 'c-2', http_address: 'a:2', leader: false}]");
+                + " view.coordinators = [{name: 'c-1', http_address: 'a:1', leader: false, phase: 'down'},"
+                + " {name: 'c-2', http_address: 'a:2', leader: false, phase: 'serving'}]");
         browser.awaitText("12.5 reads, 3 writes, 0.3 failed");
         assertThat(texts("td[data-label='Latency (p99)']")).containsExactly("5 ms");
         assertThat(texts("td[data-label='Role']")).containsExactly("does not respond", "follows");
 
         changeCluster("for (const store of view.stores) { delete store.load; delete store.alarms; }"
-                + " delete view.coordinators; delete view.problems; view.source = 'an older coordinator'");
-        browser.awaitText("seen by an older coordinator");
+                + " delete view.coordinators; delete view.problems; view.source = 'another coordinator'");
+        browser.awaitText("seen by another coordinator");
         assertThat(texts("td[data-label='Requests a second']")).containsExactly("");
     }
 

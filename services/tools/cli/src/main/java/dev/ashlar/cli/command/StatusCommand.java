@@ -11,7 +11,6 @@ import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.Session;
 import dev.ashlar.cli.output.ClusterJson;
 import dev.ashlar.cli.output.ClusterTables;
-import dev.ashlar.cli.output.Health;
 import dev.ashlar.cli.output.KeyspaceLine;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.ValuePreview;
@@ -77,7 +76,10 @@ public final class StatusCommand implements Command {
         JsonValue keyspaces = json && !check ? JsonValue.NOTHING : keyspaces(response.from());
         List<String> keyspaceProblems = KeyspaceLine.problems(keyspaces);
         Keys keys = KeyspaceLine.isClusterClosed(keyspaces) ? Keys.CLOSED : Keys.NOT_CLOSED;
-        if (keys != Keys.CLOSED && (check || !json) && Health.isOk(view) && !KeyspaceLine.isMigrating(keyspaces)) {
+        if (keys != Keys.CLOSED
+                && (check || !json)
+                && "ok".equals(view.health())
+                && !KeyspaceLine.isMigrating(keyspaces)) {
             keys = probeKeys(response.from());
         }
         boolean isClosed = keys == Keys.CLOSED;
@@ -105,8 +107,10 @@ public final class StatusCommand implements Command {
                     .println("ashlar: cannot tell whether the keys are open: a read from " + response.from()
                             + " failed or got no response. Try again, or ask another store.");
         }
-        boolean isWell =
-                Health.isOk(view) && keyspaceProblems.isEmpty() && loginProblems.isEmpty() && keys == Keys.NOT_CLOSED;
+        boolean isWell = "ok".equals(view.health())
+                && keyspaceProblems.isEmpty()
+                && loginProblems.isEmpty()
+                && keys == Keys.NOT_CLOSED;
         return (check && !isWell ? ExitCode.NO : ExitCode.OK).number();
     }
 

@@ -39,8 +39,7 @@ public final class ClusterTables {
      *
      * @param keyspaces a formatted line about the quota usage of the cluster's keyspaces; empty to omit the line
      */
-    public static void print(ClusterView reported, String keyspaces, Terminal terminal) {
-        ClusterView view = Health.complete(reported);
+    public static void print(ClusterView view, String keyspaces, Terminal terminal) {
         Colors colors = Colors.of(terminal);
         PrintStream out = terminal.out();
         // Scripts parse `ashlar status` by line and word position, so keep the layout of this first line, and print
@@ -184,7 +183,7 @@ public final class ClusterTables {
         return colors.state(Phase.of(coordinator.phase()).text(), coordinator.phaseReason());
     }
 
-    /** Returns a coordinator's name, or else its address, since stores of older releases do not report the name. */
+    /** Returns a coordinator's name, or else its address, which is all that a store knows before its first heartbeat. */
     static String name(CoordinatorInfo coordinator) {
         return text(coordinator.name().isEmpty() ? coordinator.httpAddress() : coordinator.name());
     }

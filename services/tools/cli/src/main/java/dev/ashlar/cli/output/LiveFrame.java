@@ -29,8 +29,7 @@ public record LiveFrame(List<String> lines, String gist) {
     private static final int EVENT_COLUMNS = 100;
     private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss");
 
-    public static LiveFrame of(ClusterView reported, Instant now, ZoneId zone, Terminal terminal) {
-        ClusterView view = Health.complete(reported);
+    public static LiveFrame of(ClusterView view, Instant now, ZoneId zone, Terminal terminal) {
         Colors colors = Colors.of(terminal);
         DateTimeFormatter clock = CLOCK.withZone(zone);
         List<String> lines = new ArrayList<>();
@@ -48,7 +47,7 @@ public record LiveFrame(List<String> lines, String gist) {
         section(
                 lines,
                 view.timeline().samples().isEmpty()
-                        ? List.of("No timeline: it comes from the leading coordinator, if that is newer than 0.1.0.")
+                        ? List.of("No timeline: it comes from the leading coordinator.")
                         : new TimelineChart(view.timeline(), colors, clock).lines());
         List<Event> events = view.timeline().events();
         section(
