@@ -70,7 +70,7 @@ read_install_options() {
 }
 
 application_value() { # JSONPATH: of the rendered Application
-  select_objects Application "$namespace" < "$scratch/bootstrap.yaml" | kube_loud patch --local -f - --type merge -p '{}' -o "jsonpath=$1"
+  select_objects Application "$namespace" < "$scratch/bootstrap.yaml" | fields_of "$1"
 }
 source_fields='{.spec.source.repoURL} {.spec.source.targetRevision} {.spec.source.path}'
 overlay_source() { application_value "$source_fields{\"\\n\"}"; }
@@ -97,7 +97,7 @@ check_pushed_overlay() {
     install_refused "$production/bootstrap names another folder, $path: correct its path"
   fi
   command -v curl > /dev/null || install_refused "curl is needed to check the cluster"
-  render_overlay > "$scratch/install.yaml" || install_refused "cannot render $production"
+  render_overlay | fields_of '{.kind} {..name} {..secretName}{"\n"}' > "$scratch/names" || install_refused "cannot render $production"
 }
 
 # With a wrong context or a name in use, the bootstrap would give a running cluster the manifests of this folder.
@@ -159,11 +159,8 @@ patch_health_check() {
 
 # Prints the names of Ashlar's Secrets that the rendered objects of these kinds mention. A generated name ends in a hash.
 secrets_named_by() { # KIND-PATTERN
-  awk -v kinds="^($1)\$" '
-    $0 == "---" { kind = "" }
-    /^kind: / { kind = $2 }
-    kind ~ kinds && kind != "PushSecret" && /[ ](name|secretName): ashlar-/ { print $NF }' "$scratch/install.yaml" |
-    sed -En '/^ashlar-(auth|tls|s3|s3-source|pull|etcd-clients)(-[a-z0-9]{10})?$/p' | sort -u
+  grep -E "^($1) " "$scratch/names" | grep -v '^PushSecret ' | tr ' ' '\n' |
+    sed -En '/^ashlar-(auth|tls|s3|s3-source|pull|etcd-clients)(-[a-z0-9]{10})?$/p' | sort -u || true
 }
 
 plan_secrets() {

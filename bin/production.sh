@@ -220,11 +220,8 @@ render_overlay() ( # [FUNCTION]
   kube_loud kustomize "$to"
 )
 
-# Filters the output of Kustomize, whose layout is fixed. KIND and NAME are extended regular expressions.
-select_objects() { # KIND NAME
-  awk -v kind="^kind: ($1)\$" -v name="^  name: ($2)\$" '
-    function flush() { if (has_kind && has_name) printf "---\n%s", text; text = ""; has_kind = has_name = 0 }
-    /^---$/ { flush(); next }
-    { text = text $0 "\n"; has_kind += ($0 ~ kind); has_name += ($0 ~ name) }
-    END { flush() }'
-}
+# Prints these fields of each object on standard input. kubectl needs no cluster for that.
+fields_of() { kube_loud patch --local -f - --type merge -p '{}' -o "jsonpath=$1"; } # JSONPATH
+
+# Prints the matching objects of standard input, as JSON. KIND and NAME are extended regular expressions.
+select_objects() { fields_of '{.kind} {.metadata.name} {@}{"\n"}' | sed -En "s/^($1) ($2) //p"; } # KIND NAME

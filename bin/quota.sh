@@ -25,8 +25,7 @@ restore_demand() {
   kube_loud -n "$namespace" get pods --field-selector 'status.phase!=Succeeded,status.phase!=Failed' \
     -o "jsonpath={range .items[*]}pod {.metadata.name}$(resources_path .spec){end}" &&
     select_objects 'StatefulSet|Deployment|Job' 'store|coordinator|archiver|restore' < "$scratch/restoring" |
-    kube_loud patch --local -f - --type merge -p '{}' \
-      -o "jsonpath=wanted {.metadata.name} replicas={.spec.replicas}$(resources_path .spec.template.spec)"
+    fields_of "wanted {.metadata.name} replicas={.spec.replicas}$(resources_path .spec.template.spec)"
 }
 
 # Reads the lines of both functions, the limits last, and names each limit that the missing pods would exceed.
