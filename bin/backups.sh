@@ -43,17 +43,18 @@ run_backup() { # OPTION, or an empty string
   kube_loud -n "$namespace" create job "$job" --from=cronjob/backup --dry-run=client -o json |
     kube_loud patch --local -f - --type json -p "[$patch]" -o json | kube_loud -n "$namespace" create -f - > /dev/null ||
     { job_line="the Job $job was refused"; return 1; }
-  await_job "$job" backup || return 1
-  job_log "$job" backup > "$scratch/backup.log" || { job_line="the log of the Job $job cannot be read"; return 1; }
-  new_backup=$(sed -n 's|^backup: /.*/\([^/]*\.backup\), .*|\1|p' "$scratch/backup.log")
+  await_job "$job" backup
 }
 
 make_backup() {
   need_jobs
   state='a backup that has begun continues in the cluster'
   run_backup '' || die "the backup has failed: $job_line. Fix the cause, then: $again"
-  [ -n "$new_backup" ] || die "the cluster has no keys, so no backup was made"
-  say "done: $new_backup is in the claim$(! grep -q '^backup: copied to ' "$scratch/backup.log" || echo ' and the bucket')"
+  case $(job_reported result) in
+    saved) say "done: $(basename "$(job_reported file)") is in the $(job_reported stored_in | sed 's/,/ and the /')" ;;
+    no_keys) die "the cluster has no keys, so no backup was made" ;;
+    *) say "the Job has completed without a report, as with the images of 0.7.0. To see its backup: $(printed backups)" ;;
+  esac
   warn_of_missing_backup
 }
 
@@ -85,6 +86,21 @@ read_with_job() { # verify|list PATH
   job_log "$job" restore > "$scratch/$1.log" || code=1
   [ $code != 0 ] || delete_job "$job" # its pod would keep the claim from being deleted
   return $code
+}
+
+# Whether a Job verifies the backup that a restore of PATH takes. Sets `verified_file`, and `verified_line` for people.
+verify_with_job() { # PATH
+  local summary
+  [[ $1 =~ ^[[:print:]]+$ && $1 != *\'* ]] || die "the name of a backup has no quotes or control characters, and $state"
+  read_with_job verify "$1" || return 1
+  # Its notes, such as a newer backup that it has skipped.
+  grep '^restore: ' "$scratch/verify.log" | sed '$d; s/^restore/rollout: note/' || true
+  verified_file=$(job_reported file) summary=$(job_reported summary)
+  [[ -n $verified_file || $1 != *.backup ]] || verified_file=$1 # with a name, the exit code says enough
+  [[ $verified_file =~ ^/[[:print:]]+$ ]] ||
+    die "the Job has not reported which backup it chose, as with the images of 0.7.0, and $state. Give the name in its line above:
+  $(printed restore NAME.backup)"
+  verified_line="$verified_file${summary:+ $summary}"
 }
 
 delete_job() { # JOB

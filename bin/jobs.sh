@@ -27,6 +27,13 @@ job_pod() { # JOB CONTAINER
 
 job_log() { kube -n "$namespace" logs "$(job_pod "$1" "$2" | cut -d '|' -f 1)" -c "$2"; } # JOB CONTAINER
 
+# Prints a field of the report that `await_job` has read last: docs/operations/backup.md. Prints nothing without a report,
+# as from the images of 0.7.0.
+job_reported() { # FIELD
+  [ -z "$job_report" ] ||
+    fields_of "{.report.$1}" <<< "{\"apiVersion\": \"v1\", \"kind\": \"Report\", \"report\": $job_report}" 2> /dev/null || true
+}
+
 # The newest warning about an object, such as a quota's refusal of a pod. Events outlive an earlier object of that name.
 newest_warning() { # KIND NAME
   local uid
@@ -35,8 +42,9 @@ newest_warning() { # KIND NAME
     -o 'jsonpath={.items[-1:].message}' || true
 }
 
-# Whether the Job completes. Sets `job_line` to the last line of its log, or to the reason why it has none. Without
-# SECONDS, the wait lasts as long as the container runs, and WAIT limits only the rest.
+# Whether the Job completes. Sets `job_line` to the last line of its log, or to the reason why it has none, and
+# `job_report` to its termination message. Without SECONDS, the wait lasts as long as the container runs, and WAIT limits
+# only the rest.
 await_job() { # JOB CONTAINER [SECONDS]
   local until=$((SECONDS + ${3:-$wait_s})) began=$SECONDS shown='' uids='' result pod uid running reason
   while true; do
@@ -53,7 +61,12 @@ await_job() { # JOB CONTAINER [SECONDS]
     fi
     [ "$job_line" = "$shown" ] || say "${job_line%; nothing was restored}"
     shown=$job_line
-    case $result in Complete) return 0 ;; Failed) return 1 ;; esac
+    if [[ $result == Complete || $result == Failed ]]; then
+      job_report=$(kube -n "$namespace" get pod "$pod" \
+        -o "jsonpath={.status.containerStatuses[?(@.name==\"$2\")].state.terminated.message}") || job_report=''
+      [ "$result" = Complete ] || return 1
+      return 0
+    fi
     [[ -z $uid || $uids == *"$uid"* ]] || uids+=" $uid"
     [ "$(wc -w <<< "$uids")" -le 3 ] ||
       die "Argo CD keeps replacing the Job $1, probably since a policy changes it. Commit the changed fields, or add them to the Application's ignoreDifferences. To continue: $again"

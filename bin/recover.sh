@@ -11,7 +11,7 @@ recover() { # TIME [TIMELINE [EXCLUDE [DISK]]]
   elif await_recovery "$wait_s"; then
     steps_after_recovery # they delete disks, so only a Job that has succeeded leads here
   else
-    advise_recovery "$job_line" "$@"
+    advise_recovery "$@"
     die "there is no backup of that time, so delete nothing. The cluster was not changed"
   fi
 }
@@ -42,21 +42,19 @@ start_recovery() { # TIME TIMELINE EXCLUDE DISK
   fi
 }
 
-timelines_in() { grep -oE '[0-9a-f]{8}-[0-9]+' <<< "$1"; } # REFUSAL
-
-# Turns the option that a refusal of the Job recommends into commands.
-advise_recovery() { # REFUSAL TIME TIMELINE EXCLUDE DISK
+# Prints the commands that avoid the refusal that the Job has reported.
+advise_recovery() { # TIME TIMELINE EXCLUDE DISK
   local name
-  if [[ $1 == *--timeline* ]]; then
-    say "choose a timeline:"
-    while read -r name; do
-      echo "  $(printed recover "$2" "$name" "$4" "$5")"
-    done < <(timelines_in "$1")
-  elif [[ $1 =~ --exclude-keyspaces\ ([-a-z0-9,]+) ]]; then
-    name=${BASH_REMATCH[1]}
-    say "to recover all other data:"
-    echo "  $(printed recover "$2" "$3" "$name" "$5")"
-  fi
+  case $(job_reported result) in
+    needs_timeline)
+      say "choose a timeline:"
+      for name in $(job_reported timelines); do echo "  $(printed recover "$1" "$name" "$3" "$4")"; done
+      ;;
+    needs_exclusion)
+      say "to recover all other data:"
+      echo "  $(printed recover "$1" "$2" "$(job_reported keyspaces)" "$4")"
+      ;;
+  esac
 }
 
 # Finished pods keep a deleted claim from going away, and no new pod can mount it.

@@ -142,29 +142,25 @@ choose_backup() {
     chosen_path=/backup
   fi
   state='the cluster was not changed'
-  [[ $chosen_path =~ ^[[:print:]]+$ && $chosen_path != *\'* ]] || die "the name of a backup has no quotes or control characters, and $state"
-  if ! read_with_job verify "$chosen_path" || ! has_verified; then
+  verify_with_job "$chosen_path" ||
     die "no backup was verified, and $state. To see the backups that you can name: $(printed backups)"
-  fi
-  grep -E '^restore: (skipped|the backup)' "$scratch/verify.log" | sed 's/^restore/rollout: warning/' || true
-  verified_line=${job_line#restore: verified }
-  verified_line=${verified_line%; nothing was restored}
 }
 
 # Sets `chosen_path` to the file that a Job makes from the archive. Without a time, `rollout recover` has committed that Job.
 recover_for_restore() {
-  local name
+  local name timelines
   [ -z "$asked_time" ] || start_recovery "$asked_time" "$asked_timeline" "$asked_exclude" "$asked_disk"
   # shellcheck disable=SC2119 # without a limit
   until await_recovery; do
-    [[ $job_line == *--timeline* && -n $asked_time ]] ||
-      die "the archive gave no backup, and the cluster was not changed. Give a time that the message above calls usable, or a name from: $(printed backups)"
+    timelines=$(job_reported timelines)
+    [[ -n $timelines && -n $asked_time ]] ||
+      die "the archive gave no backup, and the cluster was not changed. Give a time or --timeline as the message above says, or a name from: $(printed backups)"
     if [ -n "$is_confirmed" ]; then
-      for name in $(timelines_in "$job_line"); do echo "  $again --timeline=$name"; done
+      for name in $timelines; do echo "  $again --timeline=$name"; done
       die 'the archive has several timelines, and the cluster was not changed. Run one of the commands above'
     fi
     until ask 'Which timeline? The newest may be that of an empty replacement.' &&
-      [[ -n $reply && " $(timelines_in "$job_line" | xargs) " == *" $reply "* ]]; do :; done
+      [[ -n $reply && " $timelines " == *" $reply "* ]]; do :; done
     asked_timeline=$reply
     start_recovery "$asked_time" "$asked_timeline" "$asked_exclude" "$asked_disk"
   done
@@ -231,11 +227,13 @@ pin_backup() {
 }
 
 make_last_backup() {
+  local file
   state='the cluster still runs with its data'
   say 'making a last backup'
   run_backup --before-restore || die "the last backup has failed, and $state. It needs a quorum, and room in the claim. To restore without it:
   $again --no-last-backup"
-  [ -z "$new_backup" ] || say "to return to the present data later: $(printed restore "$new_backup")"
+  file=$(job_reported file)
+  [ -z "$file" ] || say "to return to the present data later: $(printed restore "${file##*/}")"
 }
 
 # After the stop

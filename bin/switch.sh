@@ -200,13 +200,18 @@ await_mode() {
       await_job restore restore || die "the restore has failed: $job_line. Fix the cause, and run the Job again:
   $(printed restore)
 To restore another backup, stop the cluster first: $(printed switch stopped)"
-      [[ $job_line != *'restored already'* ]] ||
+      ! has_restored_earlier ||
         die "this Job has restored nothing, since the claims have a finished restore. Check the data. To keep it:
   $(printed switch "$(usual_mode)")
 To replace it, then run: $(printed restore)"
       ;;
     *) await_servers ;;
   esac
+}
+
+# The images of 0.7.0 report nothing and end with exit code 0 in both cases, so only their sentence tells.
+has_restored_earlier() {
+  [[ $(job_reported result) == restored_earlier || (-z $job_report && $job_line == *'restored already'*) ]]
 }
 
 # The Job's log cannot tell that a quota or a policy refuses a server's pod.
@@ -222,44 +227,24 @@ has_all_pods() {
   done
 }
 
-# Whether the last Job has verified a backup. Sets `verified_file`.
-has_verified() {
-  [[ $job_line =~ ^restore:\ verified\ (/[[:print:]]+)\ with\ [0-9]+\ keys, ]] && verified_file=${BASH_REMATCH[1]}
-}
+as_recovery() { drop stop; use restore; }
 
-# With the components stop and restore, the Job `restore` only verifies. An earlier Job goes first: its result may be
-# that of another backup.
-start_verification() {
-  local jobs deadline
-  switch stopped
-  again=$(printed verify-backup) deadline=$((SECONDS + wait_s))
-  until jobs=$(kube -n "$namespace" get jobs -o name) && ! grep -q '/restore$' <<< "$jobs"; do
-    [ $SECONDS -lt $deadline ] || die "an earlier Job restore is still in $namespace, so delete no claim. To continue: $again"
-    sleep 1
-  done
-  refuse_tight_quota 'The restore would stall, so delete no claim'
-  editing=("$list")
-  use restore
-  commit 'Verify the backup' '' 'verify-backup' "$list"
-}
-
-# Whether the overlay's newest commit has started a verification, as after a pull request or an interruption.
-is_verifying() {
-  uses restore && git log -1 --format=%B -- "$production" | grep -x 'Rollout: store verify-backup' > /dev/null &&
-    [ "$(job_state restore)" != Failed ]
-}
-
+# The Job is the one that `switch recovery` will start, so it also takes the file of a recovery.
 verify_backup() {
+  local path
   uses stop || die "the cluster runs: $(printed switch stopped) comes first; nothing was changed"
   need_jobs
-  if is_verifying; then begin "${recovery_files[@]}"; else start_verification; fi
-  state='the backup is not verified, so delete no claim'
-  await_job restore restore || die "$state. Fix the cause, or start the cluster again: $(printed switch "$(usual_mode)")"
-  has_verified || die "$state. The image and the overlay's ?ref= must be 0.6.0 or later"
+  switch stopped
+  again=$(printed verify-backup) state='the backup is not verified, so delete no claim'
+  render_overlay as_recovery > "$scratch/restoring" || die "$production does not render with the component restore, and $state"
+  path=$(select_objects Job restore < "$scratch/restoring" |
+    fields_of '{.spec.template.spec.containers[?(@.name=="restore")].args[1]}') || die "$production renders no Job restore, and $state"
+  delete_job rollout-verify # that of an interrupted run would count against the quota
+  refuse_tight_quota 'The restore would stall, so delete no claim'
+  verify_with_job "$path" || die "$state. Fix the cause, or start the cluster again: $(printed switch "$(usual_mode)")"
   editing=("${recovery_files[@]}")
   set_parameter restoreFrom "$verified_file"
-  drop restore
-  commit 'Pin the verified backup' "$job_line" 'verify-backup done' "${recovery_files[@]}"
+  commit_edits 'Pin the verified backup' "$verified_line" 'verify-backup done' || true
   cat << END
 rollout: these steps replace the cluster with that backup, and discard all later writes:
   $(claim_deletion)

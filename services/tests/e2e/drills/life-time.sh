@@ -33,7 +33,7 @@ eventually 300 "an empty cluster has formed" is_empty
 put "$(service_url)" life/empty-cluster serves
 eventually 180 "the empty cluster has a timeline of its own" archived_beyond "$(date +%s)"
 ! refused=$(rollout recover latest) || die "latest was not refused with two timelines: $refused"
-[[ $refused == *'several timelines'*'delete nothing'* && $refused != *'delete pvc'* ]] || die "unexpected refusal: $refused"
+[[ $refused == *'several timelines'*'choose a timeline'*'delete nothing'* && $refused != *'delete pvc'* ]] || die "unexpected refusal: $refused"
 
 steps=$(rollout recover "$(date -u -d "@$target" +%Y-%m-%dT%H:%M:%SZ)") || die "$steps"
 [[ $steps == *'the backup is verified'* ]] || die "$steps"

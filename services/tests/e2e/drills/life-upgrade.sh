@@ -65,6 +65,10 @@ finish_upgrade
 push_revert "$old_commit"
 everything_runs "$released"
 
+# The new scripts with the old images, whose Jobs write no report
+rollout backup
+rollout_refuses 'restore NAME.backup' restore --yes
+
 # The upgrade with a copied base
 as_operator "$(upgrade_command 'make-overlay --copy-base')"
 ! grep '?ref=' "$(overlay_file kustomization.yaml)" "$(overlay_file bootstrap/kustomization.yaml)" || die "these entries still need Ashlar's repository"
@@ -75,7 +79,7 @@ has_no_new_gap() { [ "$(archive_field gaps)" -le "$gaps" ] || { echo "$(archive_
 eventually 120 "the upgrades have left no gap in the archive" has_no_new_gap
 
 # The restore
-rollout backup
+[[ $(rollout backup) == *'is in the claim and the bucket'* ]] || die "the backup's Job has not reported its file"
 rollout restore "$old_backup" --yes
 everything_runs "$built_version"
 printf '%s\n' before-upgrade-{http,etcd} > "$work/logged"

@@ -16,6 +16,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 
 import dev.ashlar.backup.archive.ArchiveException;
 import dev.ashlar.backup.file.Progress;
+import dev.ashlar.backup.job.JobReport;
 import dev.ashlar.backup.job.RecoverArguments;
 import dev.ashlar.backup.s3.Bucket;
 import dev.ashlar.common.backup.BackupReader;
@@ -54,7 +55,8 @@ public final class RecoverCommand {
      * Runs the command, and returns its exit code: 0 done, 2 wrong arguments, 3 refused. The Job ends with 1 when another
      * attempt may succeed.
      */
-    public static int run(String[] words, Map<String, String> environment, PrintStream stdout, PrintStream stderr) {
+    public static int run(
+            String[] words, Map<String, String> environment, PrintStream stdout, PrintStream stderr, JobReport report) {
         // Messages quote the contents of disks and buckets.
         PrintStream out = new MessageStream(stdout);
         PrintStream err = new MessageStream(stderr);
@@ -89,6 +91,11 @@ public final class RecoverCommand {
         } catch (IOException | StartRefusedException | ApiException failed) {
             err.println("recover: " + (failed instanceof AccessDeniedException ? "permission denied: " : "")
                     + failed.getMessage());
+            if (failed instanceof ArchiveException.Ambiguous ambiguous) {
+                report.needsTimeline(ambiguous.timelines());
+            } else if (failed instanceof PartlyRestoredException partly) {
+                report.needsExclusion(partly.keyspaces());
+            }
             boolean mayPass =
                     failed instanceof IOException io && !(io instanceof ArchiveException) && !Bucket.isDenied(io);
             return arguments.isJob() && mayPass ? AGAIN : REFUSED;

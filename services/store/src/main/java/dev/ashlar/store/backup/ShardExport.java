@@ -213,12 +213,12 @@ public final class ShardExport {
         if (!excluded.names().containsAll(names)) {
             ExcludedKeyspaces needed = new ExcludedKeyspaces(
                     names.stream().limit(ExcludedKeyspaces.NAMES_MAX).toList());
-            throw new ApiException(
-                    ErrorCode.CONFLICT,
+            throw new PartlyRestoredException(
                     "the restore of " + needed.words() + " is unfinished, so no complete backup can be made. "
                             + UnfinishedRestore.ofKeyspace(names.getFirst())
                             + ". To save all other data, repeat the command with "
-                            + ExcludedKeyspaces.OPTION + " " + needed.text());
+                            + ExcludedKeyspaces.OPTION + " " + needed.text(),
+                    needed.text());
         }
     }
 

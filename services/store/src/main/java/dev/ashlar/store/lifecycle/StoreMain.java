@@ -11,6 +11,7 @@ import org.jboss.logging.Logger;
 import dev.ashlar.access.load.ConnectionGuard;
 import dev.ashlar.access.tls.ApiProperties;
 import dev.ashlar.backup.job.JobCommand;
+import dev.ashlar.backup.job.JobReport;
 import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.common.dns.NameCache;
 import dev.ashlar.node.log.ConsoleLog;
@@ -41,11 +42,13 @@ public class StoreMain implements QuarkusApplication {
 
     public static void main(String... args) {
         NameCache.shorten();
-        if (JobCommand.isAsked(args)) {
-            System.exit(JobCommand.run(args, System.getenv(), CheckpointConversion::run));
-        }
-        if (RecoverCommand.isAsked(args)) {
-            System.exit(RecoverCommand.run(args, System.getenv(), System.out, System.err));
+        if (JobCommand.isAsked(args) || RecoverCommand.isAsked(args)) {
+            JobReport report = new JobReport();
+            int exitCode = JobCommand.isAsked(args)
+                    ? JobCommand.run(args, System.getenv(), CheckpointConversion::run, report)
+                    : RecoverCommand.run(args, System.getenv(), System.out, System.err, report);
+            report.writeTo(JobReport.TERMINATION_LOG);
+            System.exit(exitCode);
         }
         ConnectionGuard.install();
         ApiProperties.of(System.getenv()).forEach(System::setProperty);

@@ -23,6 +23,7 @@ import org.rocksdb.RocksDB;
 import dev.ashlar.backup.file.Backup;
 import dev.ashlar.backup.file.Conversion;
 import dev.ashlar.backup.file.Progress;
+import dev.ashlar.backup.job.JobReport;
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.raft.Command;
@@ -100,7 +101,8 @@ class CheckpointConversionSpaceTest {
         String[] words = {
             "recover", "--from", checkpoint.toString(), disk.resolve("out").toString()
         };
-        return RecoverCommand.run(words, Map.of(), out, out) + " " + output.toString(StandardCharsets.UTF_8);
+        return RecoverCommand.run(words, Map.of(), out, out, new JobReport()) + " "
+                + output.toString(StandardCharsets.UTF_8);
     }
 
     private Path checkpoint(int keys, boolean isRandom) throws Exception {

@@ -10,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import dev.ashlar.backup.job.JobReport;
 import dev.ashlar.backup.job.RecoverArguments;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -43,6 +44,6 @@ class RecoverCommandTest {
 
     private int run(String... words) {
         PrintStream stream = new PrintStream(messages, true, StandardCharsets.UTF_8);
-        return RecoverCommand.run(words, Map.of(), stream, stream);
+        return RecoverCommand.run(words, Map.of(), stream, stream, new JobReport());
     }
 }

@@ -52,12 +52,15 @@ final class BackupJob {
 
     private final Path directory;
     private final JobSettings settings;
+    private final JobReport report;
     private final boolean isBeforeRestore;
     private final int keptInVolume;
     private final int keptInBucket;
     private final boolean makesCheckpoints;
 
-    private BackupJob(Path directory, JobSettings settings, boolean isBeforeRestore) throws IOException {
+    private BackupJob(Path directory, JobSettings settings, boolean isBeforeRestore, JobReport report)
+            throws IOException {
+        this.report = report;
         this.isBeforeRestore = isBeforeRestore;
         this.directory = directory;
         this.settings = settings;
@@ -66,13 +69,9 @@ final class BackupJob {
         this.makesCheckpoints = settings.makesCheckpoints();
     }
 
-    static int run(Path directory, Map<String, String> environment) {
-        return run(directory, environment, false);
-    }
-
-    static int run(Path directory, Map<String, String> environment, boolean isBeforeRestore) {
+    static int run(Path directory, Map<String, String> environment, boolean isBeforeRestore, JobReport report) {
         try {
-            return new BackupJob(directory, new JobSettings(environment), isBeforeRestore).backUp();
+            return new BackupJob(directory, new JobSettings(environment), isBeforeRestore, report).backUp();
         } catch (IOException | AshlarException e) {
             System.out.println("backup: no backup was made: " + (e.getMessage() == null ? e : e.getMessage())
                     + (e instanceof AshlarException refused ? advice(refused) : ""));
@@ -100,6 +99,7 @@ final class BackupJob {
         }
         rememberPredecessors(backup.header().clusterId());
         long bytes = Files.size(file);
+        report.saved(file);
         if (isBeforeRestore) {
             System.out.println("backup: " + file + ", " + bytes + " bytes, all older ones kept");
             return 0;
@@ -191,6 +191,7 @@ final class BackupJob {
     /** Reports a backup without keys. That is a failure if earlier backups exist. */
     private int withoutKeys() throws IOException {
         int older = backups().size();
+        report.noKeys();
         System.out.println("backup: no backup was made: the cluster has no keys, or a restore is still running."
                 + " Older backups that were kept: " + older);
         return older == 0 || isBeforeRestore ? 0 : EXIT_NO;
@@ -202,6 +203,7 @@ final class BackupJob {
             if (named.isPresent()) {
                 try (Bucket bucket = named.get()) {
                     BucketCopies.update(directory, clusterId, bucket, keptInBucket);
+                    report.copiedToBucket();
                 }
             }
             return 0;

@@ -123,9 +123,10 @@ record ChosenBackup(Path file, Backup contents) {
         }
     }
 
-    /** Prints the result of {@code restore PATH --verify}. bin/rollout reads the file's name from this line. */
-    void printVerified() {
-        System.out.println("restore: verified " + file + " with " + contents.allKeys() + " keys, "
-                + Origins.of(contents.header(), Instant.now()) + "; nothing was restored");
+    /** Reports the result of {@code restore PATH --verify}. The scripts of 0.7.0 read the file's name from the sentence. */
+    void reportVerified(JobReport report) {
+        String summary = "with " + contents.allKeys() + " keys, " + Origins.of(contents.header(), Instant.now());
+        System.out.println("restore: verified " + file + " " + summary + "; nothing was restored");
+        report.verified(file, summary);
     }
 }

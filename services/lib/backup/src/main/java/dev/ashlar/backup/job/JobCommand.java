@@ -33,15 +33,20 @@ public final class JobCommand {
         return args.length > 0 && List.of(BACKUP, RESTORE, ARCHIVE).contains(args[0]);
     }
 
-    /** As {@link #run(String[], Map, Conversion.Program)}, outside the store's program. */
+    /** As {@link #run(String[], Map, Conversion.Program, JobReport)}, outside the store's program. */
     public static int run(String[] args, Map<String, String> environment) {
-        return run(args, environment, (_, _) -> {
-            throw new Conversion.ImpossibleException("only the store's program can do that");
-        });
+        return run(
+                args,
+                environment,
+                (_, _) -> {
+                    throw new Conversion.ImpossibleException("only the store's program can do that");
+                },
+                new JobReport());
     }
 
     /** Runs the command and returns the exit code of the process. */
-    public static int run(String[] args, Map<String, String> environment, Conversion.Program converter) {
+    public static int run(
+            String[] args, Map<String, String> environment, Conversion.Program converter, JobReport report) {
         // Options are no variables: an older image must fail, and must not report a restore as a verification.
         String option = args.length == 3 ? args[2] : "";
         if (!args[0].equals(COMMAND_OF_OPTION.get(option)) && args.length != (args[0].equals(ARCHIVE) ? 1 : 2)) {
@@ -58,12 +63,12 @@ public final class JobCommand {
         System.setErr(new MessageStream(err));
         try {
             return switch (args[0]) {
-                case BACKUP -> BackupJob.run(Path.of(args[1]), environment, option.equals(BEFORE_RESTORE));
+                case BACKUP -> BackupJob.run(Path.of(args[1]), environment, option.equals(BEFORE_RESTORE), report);
                 case RESTORE ->
                     switch (option) {
-                        case VERIFY -> RestoreJob.verify(Path.of(args[1]), environment);
+                        case VERIFY -> RestoreJob.verify(Path.of(args[1]), environment, report);
                         case LIST -> RestoreJob.list(Path.of(args[1]), environment);
-                        default -> RestoreJob.run(Path.of(args[1]), environment, converter);
+                        default -> RestoreJob.run(Path.of(args[1]), environment, converter, report);
                     };
                 default -> ArchiveJob.run(environment);
             };

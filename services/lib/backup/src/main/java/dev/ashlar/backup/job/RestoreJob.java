@@ -46,8 +46,10 @@ final class RestoreJob {
     private static final int EXIT_NO = 3;
 
     private final JobSettings settings;
+    private final JobReport report;
 
-    private RestoreJob(Map<String, String> environment) {
+    private RestoreJob(Map<String, String> environment, JobReport report) {
+        this.report = report;
         this.settings = new JobSettings(environment);
     }
 
@@ -56,8 +58,8 @@ final class RestoreJob {
         void run() throws IOException, InterruptedException;
     }
 
-    static int run(Path path, Map<String, String> environment, Conversion.Program converter) {
-        RestoreJob job = new RestoreJob(environment);
+    static int run(Path path, Map<String, String> environment, Conversion.Program converter, JobReport report) {
+        RestoreJob job = new RestoreJob(environment, report);
         return exitCode(() -> {
             boolean separatesApis = job.settings.separatesApis();
             try (ApiClient stores = job.settings.storesOfOneCluster();
@@ -68,9 +70,9 @@ final class RestoreJob {
         });
     }
 
-    static int verify(Path path, Map<String, String> environment) {
+    static int verify(Path path, Map<String, String> environment, JobReport report) {
         return exitCode(
-                () -> ChosenBackup.of(path, new JobSettings(environment)).printVerified());
+                () -> ChosenBackup.of(path, new JobSettings(environment)).reportVerified(report));
     }
 
     static int list(Path directory, Map<String, String> environment) {
@@ -118,6 +120,7 @@ final class RestoreJob {
             }
             System.out.println(
                     "restore: this cluster was restored already (" + record.mark() + "), nothing was changed");
+            report.restoredEarlier();
             return;
         }
         ChosenBackup chosen = ChosenBackup.of(
@@ -142,6 +145,7 @@ final class RestoreJob {
             throw new RefusedException(String.join("; ", result.conflicts())
                     + ". Nothing was overwritten, and everything else was restored.");
         }
+        report.restored();
     }
 
     private Optional<Path> sortDirectory() {

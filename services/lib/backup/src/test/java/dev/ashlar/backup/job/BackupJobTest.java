@@ -35,6 +35,7 @@ class BackupJobTest {
     @TempDir
     Path directory;
 
+    private final JobReport report = new JobReport();
     private HttpServer store;
     private byte[] backup = new byte[0];
 
@@ -82,6 +83,23 @@ class BackupJobTest {
         assertThat(run("admin", "1", Map.of(name, value))).isEqualTo(3);
 
         assertThat(files()).containsExactly("ashlar-2020.backup", "ashlar-2021.backup.part");
+    }
+
+    @Test
+    void theReportNamesTheNewBackup() throws IOException {
+        assertThat(run("admin", "7")).isZero();
+
+        assertThat(report.json()).isEqualTo("""
+                {"result":"saved","file":"%s","stored_in":"claim"}""".formatted(directory.resolve(files().getFirst())));
+    }
+
+    @Test
+    void theReportOfAClusterWithoutKeysNamesNoBackup() throws IOException {
+        backup = Samples.backup(System.currentTimeMillis());
+
+        assertThat(run("admin", "7")).isZero();
+
+        assertThat(report.json()).isEqualTo("{\"result\":\"no_keys\"}");
     }
 
     @Test
@@ -223,7 +241,9 @@ class BackupJobTest {
                                 "ASHLAR_STORE_URL",
                                 "https://127.0.0.1:" + store.getAddress().getPort(),
                                 "ASHLAR_CA_FILE",
-                                "/does/not/exist")))
+                                "/does/not/exist"),
+                        false,
+                        report))
                 .isEqualTo(3);
     }
 
@@ -237,7 +257,7 @@ class BackupJobTest {
                 "ASHLAR_STORE_URL", "http://127.0.0.1:" + store.getAddress().getPort());
         settings.put("ASHLAR_TOKEN", token);
         settings.putIfAbsent("ASHLAR_KEEP", keep);
-        return BackupJob.run(directory, settings);
+        return BackupJob.run(directory, settings, false, report);
     }
 
     private List<String> files() throws IOException {

@@ -25,6 +25,7 @@ import dev.ashlar.common.backup.BackupItem;
 
 import static dev.ashlar.backup.Samples.item;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 /** Restores into a simulated store, which keeps keys and can answer 503 or refuse writes. */
 class RestoreJobTest {
@@ -365,6 +366,24 @@ class RestoreJobTest {
                             + " with 2 keys, made at 1970-01-01T00:00:06Z");
             assertThat(keys).isEmpty();
         }
+    }
+
+    @Test
+    void theReportsTellAVerificationARestoreAndAnEarlierRestoreApart() throws IOException {
+        settings.put("ASHLAR_STORE_URL", store.url());
+
+        assertThat(report("restore", directory.toString(), "--verify"))
+                .startsWith("""
+                {"result":"verified","file":"%s","summary":"with 4 keys, """.formatted(directory.resolve("ashlar-2.backup")));
+        assertThat(report("restore", directory.toString())).isEqualTo("{\"result\":\"restored\"}");
+        assertThat(report("restore", directory.toString())).isEqualTo("{\"result\":\"restored_earlier\"}");
+    }
+
+    private String report(String... arguments) throws IOException {
+        JobReport report = new JobReport();
+        assertThat(JobCommand.run(arguments, settings, (_, _) -> fail("a logical backup needs no conversion"), report))
+                .isZero();
+        return report.json();
     }
 
     @Test

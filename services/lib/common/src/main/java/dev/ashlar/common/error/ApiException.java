@@ -6,7 +6,7 @@ import java.util.Objects;
  * Carries an {@link ErrorCode} and what exactly was wrong. Has no stack trace: it is an expected error response, not a
  * bug.
  */
-public final class ApiException extends RuntimeException {
+public class ApiException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final ErrorCode code;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,8 @@ class ProductionTest {
     private static final String FOLDER = "gitops/overlays/production";
     private static final String LIST = FOLDER + "/kustomization.yaml";
     private static final String STORES = "StatefulSet/store";
+    private static final String VERIFIED = """
+            {"result":"verified","file":"/backup/ashlar-7.backup","summary":"with 12 keys"}""";
     private static final String SELECT = "export OVERLAY=" + FOLDER + "; ";
 
     private Installation user;
@@ -191,20 +194,21 @@ class ProductionTest {
     }
 
     @Test
-    void claimsAreNamedOnlyAfterANewJobHasVerifiedTheBackupThatIsThenPinned() throws Exception {
-        String verified = "restore: verified /backup/ashlar-7.backup with 12 keys, made at 2027-01-31T02:30:00Z";
+    void claimsAreNamedOnlyAfterAJobHasVerifiedTheBackupThatIsThenPinned() throws Exception {
         String before = user.git("rev-parse", "HEAD^{tree}");
-        assertThat(user.refused(verifyBackup("", "Complete", verified))).contains("rollout switch stopped comes first");
+        assertThat(user.refused(verifyBackup("Complete", VERIFIED))).contains("rollout switch stopped comes first");
         user.run(SELECT + "bin/rollout switch stopped");
 
         List<String> refusals = List.of(
-                user.run("! { " + verifyBackup("job.batch/restore", "Complete", verified) + "; }"),
-                user.run("! { " + verifyBackup("", "Failed", "restore: refused: no backup with keys") + "; }"),
-                user.run("! { " + verifyBackup("", "Complete", "restore: this cluster was restored already") + "; }"));
-        String done = user.run(verifyBackup("", "Complete", verified));
+                user.refused(verifyBackup("Failed", VERIFIED)),
+                user.refused(verifyBackup("Complete", "{\"result\":\"restored_earlier\"}")),
+                user.refused(verifyBackup("Complete", VERIFIED.substring(0, 60))));
+        String done = user.run(verifyBackup("Complete", VERIFIED));
 
         assertThat(refusals).allMatch(said -> said.contains("delete no claim") && !said.contains("delete pvc"));
-        assertThat(done).contains(verified, "kubectl -n kv delete pvc data-coordinator-0 data-store-4\n");
+        assertThat(done)
+                .contains("note: skipped a backup", "kubectl -n kv delete pvc data-coordinator-0 data-store-4\n");
+        assertThat(verifyingArguments()).containsExactly("restore", "/backup", "--verify");
         user.run(SELECT + "bin/rollout switch recovery");
         assertThat(user.render(FOLDER).only("Job/restore").findValue("args"))
                 .map(JsonNode::asText)
@@ -213,17 +217,48 @@ class ProductionTest {
         assertThat(user.git("rev-parse", "origin/main^{tree}")).isEqualTo(before);
     }
 
-    /** The command, with a kubectl that lists these Jobs, and shows this condition and log of the Job restore. */
-    private String verifyBackup(String jobs, String condition, String line) throws Exception {
+    /** The images of 0.7.0 write no report. */
+    @Test
+    void withoutAReportOnlyANamedBackupCountsAsVerified() throws Exception {
+        user.run(SELECT + "bin/rollout switch stopped");
+
+        assertThat(user.refused(verifyBackup("Complete", ""))).contains("delete no claim", "restore NAME.backup");
+
+        user.append(FOLDER + "/parameters.env", "restoreFrom=/backup/a.backup\n");
+        user.push();
+        assertThat(user.refused(verifyBackup("Failed", ""))).contains("delete no claim");
+        assertThat(user.run(verifyBackup("Complete", ""))).contains("delete pvc");
+        assertThat(verifyingArguments()).containsExactly("restore", "/backup/a.backup", "--verify");
+    }
+
+    @Test
+    void theFileOfARecoveryIsTheOneThatIsVerified() throws Exception {
+        user.run(SELECT + "bin/rollout recover latest && " + SELECT + "bin/rollout switch stopped");
+
+        user.run(verifyBackup("Complete", ""));
+
+        assertThat(verifyingArguments().get(1)).startsWith("/backup/point-in-time-of_latest_");
+    }
+
+    private List<String> verifyingArguments() throws Exception {
+        JsonNode job = new ObjectMapper().readTree(user.file("../created").toFile());
+        return job.findValue("args").valueStream().map(JsonNode::asText).toList();
+    }
+
+    /** The command, with a kubectl that shows this condition and report of the Job that it has created. */
+    private String verifyBackup(String condition, String report) throws Exception {
         Path kubectl = Files.writeString(user.folder().resolveSibling("kubectl"), """
                 case "$*" in
+                  kustomize* | 'patch --local'*) kubectl "$@" ;;
                   *applications*) exit 1 ;;
-                  *'jobs -o name') echo %s ;;
+                  *'create -f -') cat > ../created ;;
+                  *'jobs -o jsonpath'*) ;;
                   *conditions*) echo %s ;;
-                  *' logs '*) echo %s ;;
+                  *terminated.message*) echo '%s' ;;
+                  *' logs '*) printf 'restore: %%s\\n' 'skipped a backup' 'verified a backup' ;;
                   *'pvc -o name') printf 'pvc/%%s\\n' backup data-coordinator-0 data-store-4 recovered ;;
                 esac
-                """.formatted(jobs, condition, line));
+                """.formatted(condition, report));
         return SELECT + "WAIT=1 KUBECTL='bash " + kubectl + "' bin/rollout verify-backup";
     }
 

@@ -99,12 +99,14 @@ class RecoverTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        several timelines: 4b9f3f0e-1 (from A to B), 4b9f3f0e-2 (from C to D). Name one with --timeline | 2 | 4b9f3f0e-2
-        repeat the command with --exclude-keyspaces a,b-1                                               | 1 | a,b-1
+        {"result":"needs_timeline","timelines":"4b9f3f0e-1 4b9f3f0e-2"} | 2 | 4b9f3f0e-2
+        {"result":"needs_exclusion","keyspaces":"a,b-1"}                | 1 | a,b-1
         """)
-    void aRefusalOfTheJobNamesTheCommandsThatAvoidIt(String line, int count, String argument) throws Exception {
+    void aRefusalOfTheJobNamesTheCommandsThatAvoidIt(String report, int count, String argument) throws Exception {
+        String cases =
+                "'patch --local'*) kubectl \"$@\" ;; *conditions*) echo Failed ;; *terminated.message*) echo '%s' ;;";
         List<String> advice = user.run(
-                        "! " + withJob("Failed", "'" + line + "'") + "bin/rollout recover latest '' '' 20Gi")
+                        "! " + withKubectl(cases.formatted(report)) + "bin/rollout recover latest '' '' 20Gi")
                 .lines()
                 .filter(each -> each.startsWith("  OVERLAY="))
                 .toList();

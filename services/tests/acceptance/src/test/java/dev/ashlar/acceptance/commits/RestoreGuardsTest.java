@@ -29,6 +29,11 @@ class RestoreGuardsTest {
                 *'job restore'*args*) echo "${ARGS-restore /backup/a.backup}" ;;
                 *'job restore'*completionTime*) echo 2020-01-01T00:00:00Z ;;
                 *'job restore'*conditions*) echo "${JOB:-}" ;;
+                *'job backup-'*conditions*) echo Complete ;;
+                *'create job backup-'*) echo '{"apiVersion": "batch/v1", "kind": "Job", "spec": {}}' ;;
+                *'create -f -') cat > /dev/null; [ -n "${REPORT+set}" ] ;;
+                *terminated.message*) echo "${REPORT:-}" ;;
+                *' logs '*) echo "${LOG:-}" ;;
                 *'pvc -o name') printf 'pvc/%s\\n' backup ${CLAIMS:-} ;;
                 *'delete pvc'* | *create*) return 1 ;;
               esac
@@ -102,6 +107,30 @@ class RestoreGuardsTest {
 
         assertThat(refused("WAIT=1 JOB=Complete bin/rollout restore --yes")).contains("has restored nothing");
         assertThat(refused("WAIT=1 bin/rollout restore b.backup --yes")).contains("another restore has begun");
+    }
+
+    /** The images of 0.7.0 write no report. */
+    @Test
+    void aJobThatFindsAFinishedRestoreIsNoSuccess() throws Exception {
+        run("bin/rollout switch recovery");
+        String waiting = " WAIT=1 JOB=Complete bin/rollout switch recovery";
+
+        assertThat(refused("REPORT='{\"result\":\"restored_earlier\"}'" + waiting))
+                .contains("has restored nothing");
+        assertThat(refused("LOG='restore: this cluster was restored already'" + waiting))
+                .contains("has restored nothing");
+        assertThat(run("REPORT='{\"result\":\"restored\"}'" + waiting)).contains("done: the mode is recovery");
+        assertThat(run("LOG='restore: done a.backup'" + waiting)).contains("done: the mode is recovery");
+    }
+
+    @Test
+    void aBackupEndsAsItsJobReports() throws Exception {
+        String backup = "REPORT='%s' WAIT=1 bin/rollout backup";
+
+        assertThat(run(backup.formatted("""
+                {"result":"saved","file":"/backup/a.backup","stored_in":"claim,bucket"}"""))).contains("done: a.backup is in the claim and the bucket");
+        assertThat(refused(backup.formatted("{\"result\":\"no_keys\"}"))).contains("no backup was made");
+        assertThat(run(backup.formatted(""))).contains("without a report").doesNotContain("done:");
     }
 
     @Test
