@@ -86,7 +86,12 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
-    <!-- `ashlar import` reads its events only, which need no reflection. -->
+    <!-- Skips the byte order mark of a .properties file. -->
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+    </dependency>
+    <!-- Decodes text files, and composes YAML's nodes. Neither needs reflection, unlike the class Yaml. -->
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>

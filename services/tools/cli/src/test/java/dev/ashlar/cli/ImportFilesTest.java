@@ -84,11 +84,17 @@ class ImportFilesTest {
             a.env        | A=1;secret        | line 2: expected NAME=value
             a.env        | A=1;B="secret;C=2 | the quote that opens on line 2 is never closed
             a.env        | A="se"cret"       | line 1, key A: text follows the closing quote
-            a.env        | A=1;B=sécret      | line 2 is not UTF-8
+            a.env        | A=1;B=sécret      | it is not UTF-8 text
             a.env        | # nothing         | it has no keys
             a.env        | a: secret;b: 2    | format is not known
             a.properties | a=1;dir=C:\\users | line 2 has \\u without
             a.properties | =secret           | the key is empty
+            a.properties | a=secret \u0080    | neither all UTF-8 nor all ISO 8859-1
+            a.properties | a=é;b=Ã¼secret    | neither all UTF-8 nor all ISO 8859-1
+            a.properties | a=1;ï»¿b=secret   | line 2 begins with a byte order mark
+            a.env        | A=1;ï»¿B=secret   | line 2 begins with a byte order mark
+            a.properties | ÿþa\0=\0secret     | binary or UTF-16
+            a.env        | A\0=\0secret       | binary or UTF-16
             """)
     void aBrokenFileIsNamedWithoutItsValues(String name, String lines, String message) throws IOException {
         Ran ran = ashlar(Files.writeString(directory.resolve(name), lines.replace(';', '\n'), ISO_8859_1));
@@ -108,6 +114,16 @@ class ImportFilesTest {
         ashlar(Files.writeString(directory.resolve("app.properties"), text, Charset.forName(charset)));
 
         assertThat(sent()).containsExactly("a.b=grüner", "c=€", "d=one, two", "e f=\"x\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"café", "ñ", "ña"})
+    void propertiesMayEndWithALetterOfLatin1(String value) throws IOException {
+        accepts(1);
+
+        ashlar(Files.writeString(directory.resolve("app.properties"), "a=" + value, ISO_8859_1));
+
+        assertThat(sent()).containsExactly("a=" + value);
     }
 
     @ParameterizedTest
@@ -150,6 +166,8 @@ class ImportFilesTest {
             a.env        | Log:Level=x        | Log:Level=x
             a.env        | export=a b=c       | export=a b=c
             a.env        | B=1¶B=2            | B=2
+            a.properties | # C:\\users¶B=x     | B=x
+            a.properties | B=x\\¶#---         | B=x#---
             a.properties | B=1¶B:x\\¶ y       | B=xy
             a.properties | B='${x}' # y       | B='${x}' # y
             a.properties | B=\\"x\\"          | B="x"
@@ -162,6 +180,18 @@ class ImportFilesTest {
 
         assertThat(ran.err()).isEmpty();
         assertThat(sent()).containsExactly(item);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"APP.ENV, =", "APP.PROPERTIES, =", "APP.YAML, ': '"})
+    void mixedLineEndingsAndBlankLinesChangeNoValue(String name, String separator) throws IOException {
+        String text = "a=Сини 😀\r\n   \nb=x\u00a0y\rc=TRUE\n\n\n".replace("=", separator);
+        Path file = Files.writeString(directory.resolve(name), text);
+        accepts(3);
+
+        Ran ran = name.endsWith("YAML") ? ashlar(file, "--flatten") : ashlar(file);
+
+        assertThat(sent()).as(ran.err()).containsExactly("a=Сини 😀", "b=x\u00a0y", "c=TRUE");
     }
 
     @Test
@@ -193,7 +223,7 @@ class ImportFilesTest {
     @ValueSource(
             strings = {
                 "{\"a\": null, \"b\": \"null\", \"c\": [null, 1]}",
-                "a: &none ~\nb: 'null'\nc: [*none, 1]\nd: NULL\ne: !!null x\n",
+                "a: &none ~\nb: 'null'\nc: [*none, 1]\nd: NULL\ne: !!null x\nf: !!null\n",
                 "<<: {a: 1}\na: null\nb: !!str null\nc: [~, 1]\n"
             })
     void aNullGivesNoKey(String text) {
@@ -423,7 +453,8 @@ class ImportFilesTest {
                 "{\n\t// a comment\n\t\"a\": {\"b\": [1.10, -0, 1E3, true, \"x\\/y\"],},\n\t\"c\": 12345678901234567890}";
         accepts(6);
 
-        Ran ran = Ran.ashlar(Map.of(), json, "import", "-", "--flatten", "--prefix", "p/", "-e", store.url());
+        Ran ran = Ran.ashlar(
+                Map.of(), json, "import", "-", "--flatten", "--format", "json", "--prefix", "p/", "-e", store.url());
 
         assertThat(sent())
                 .as(ran.err())
@@ -438,17 +469,40 @@ class ImportFilesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            /* generated */ {"port": 5432} | port=5432
-            // settings;{"port": 5432}     | port=5432
+            {"a":{"b":1.10,"c":null}}      | a.b=1.10
+            {;  "a": "\\ud83d\\ude00 //";}  | a=😀 //
+            {;\t"port": 5432;}             | port=5432
+            {url: http://db/a}             | url=http://db/a
             /*: all                        | /*=all
             /**/: {port: 5432}             | /**/.port=5432
             """)
-    void commentsDoNotHideThatAPipeHasJson(String text, String item) {
+    void aPipeIsFlattenedAsYamlWhichIncludesPlainJson(String text, String item) {
         accepts(1);
 
         Ran ran = Ran.ashlar(Map.of(), text.replace(';', '\n'), "import", "-", "--flatten", "-e", store.url());
 
         assertThat(sent()).as(ran.err()).containsExactly(item);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/* generated */ {\"port\": 5432}",
+                "/* by: me */ {\"port\":5432}",
+                "// settings\n{\"port\": 5432}",
+                "// settings\n{\"port\":5432}",
+                "{\"port\": 5432 // default\n}",
+                "{\"port\": 5432 /* a, b */}"
+            })
+    void jsonThatIsNoYamlNeedsItsFormatInAPipe(String text) {
+        Ran refused = Ran.ashlar(Map.of(), text, "import", "-", "--flatten", "-e", store.url());
+
+        assertThat(refused.exit()).isEqualTo(3);
+        assertThat(refused.err()).contains("add --format json");
+
+        accepts(1);
+        Ran.ashlar(Map.of(), text, "import", "-", "--flatten", "--format", "json", "-e", store.url());
+        assertThat(sent()).containsExactly("port=5432");
     }
 
     @Test
@@ -484,8 +538,11 @@ class ImportFilesTest {
             a.yaml | a: &secret                    | line 1 has no value
             a.yaml | a:;  b:secret;  c:1           | line 2 lacks a blank after its colon
             a.yaml | a: !secret                    | line 1 has a tag
-            a.yaml | a: *secret                    | the alias on line 1
-            a.yaml | a: &x [*x]                    | the alias on line 1
+            a.yaml | a: *secret                    | line 1, column 4. The alias names no anchor
+            a.yaml | a: &x [*x]                    | line 1 contains an alias of itself
+            a.yaml | a: &x {b: {<<: *x}}           | line 1 contains an alias of itself
+            a.yaml | a: ! secret                   | line 1 has a tag
+            a.yaml | a: !!secret x                 | line 1 has a tag
             a.yaml | a: {{ secret }}               | a template
             a.yaml | a: {<<: secret}               | not a mapping
             a.yaml | a:;\tb: secret                | cannot be read as YAML 1.1 at line 2
@@ -527,6 +584,7 @@ class ImportFilesTest {
         assertFlattenRefuses("a.json", "{\"a\":" + "[".repeat(10_000), "more than 64 levels");
         // The missing brackets show that the parser stops at the limit, before it has built the whole tree.
         assertFlattenRefuses("a.json", "{\"a\":[" + "0,".repeat(500_000), "expands to more than 500000 nodes");
+        assertFlattenRefuses("a.yaml", "a: [" + "0,".repeat(510_000), "expands to more than 500000 nodes");
         assertFlattenRefuses("a.yaml", "a: " + "x".repeat(3 << 20), "larger than 3 MiB");
     }
 

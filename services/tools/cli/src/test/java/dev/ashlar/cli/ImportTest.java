@@ -76,8 +76,8 @@ class ImportTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE"})
-    void anotherEncodingIsNamed(String charset) throws Exception {
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+    void utf16WithoutAByteOrderMarkIsNamed(String charset) throws Exception {
         Ran ran = ashlar("{\"key\":\"a\",\"text\":\"1\"}\r\n".getBytes(charset));
 
         assertThat(ran.exit()).isEqualTo(3);
@@ -85,11 +85,32 @@ class ImportTest {
         assertThat(store.asked).isEmpty();
     }
 
-    @Test
-    void aMarkOfUtf8IsNoPartOfTheFirstLine() {
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aByteOrderMarkTellsTheEncoding(String charset) throws Exception {
         store.answers(200, ONE);
 
-        assertThat(ashlar("\ufeff{\"key\":\"a\",\"text\":\"1\"}\r\n").exit()).isZero();
+        assertThat(ashlar("\ufeff{\"key\":\"a\",\"text\":\"grün\"}\r\n".getBytes(charset))
+                        .exit())
+                .isZero();
+        assertThat(store.asked.getFirst().body()).contains("\"value\":\"Z3LDvG4=\"");
+    }
+
+    @Test
+    void anExportThatIsNotUtf8IsRefused() {
+        Ran ran = ashlar("{\"key\":\"a\",\"text\":\"grün\"}\n".getBytes(StandardCharsets.ISO_8859_1), "--skip");
+
+        assertThat(ran.exit()).isEqualTo(3);
+        assertThat(ran.err()).contains("not UTF-8", "Nothing was written");
+    }
+
+    @Test
+    void linesAreCountedAcrossPrettyPrintedItems() {
+        String item = "{\n  \"key\": \"a\",\n  \"text\": \"1\"\n}\n";
+
+        Ran ran = ashlar(item.repeat(1000) + "{\"key\":\"b\"}\n" + item);
+
+        assertThat(ran.err()).contains("line 4001, key b", "1 of 1002");
     }
 
     @ParameterizedTest
@@ -274,6 +295,7 @@ class ImportTest {
     @ValueSource(
             strings = {
                 "{\n  \"count\": 1,\n  \"kvs\": [\n    {\"key\": \"YQ==\", \"value\": \"MQ==\"}\n  ]\n}\n",
+                "// staging\n{\"kvs\": [{\"key\": \"YQ==\", \"value\": \"MQ==\"}]}",
                 "{\n  \"key\": \"a\",\n  \"text\": \"1\"\n}\n",
                 "[{\"LockIndex\":0,\"Key\":\"a\",\"Flags\":0,\"Value\":\"MQ==\",\"ModifyIndex\":7}]"
             })

@@ -70,7 +70,7 @@ class StrictInputTest {
             txn -          | value_too_large
             txn @/dev/zero | value_too_large
             get a --token-file /dev/zero  | of at most
-            migrate --passwords /dev/zero | at most 1 MiB
+            migrate --passwords /dev/zero | larger than 1 MiB
             import - --format env | larger than 16 MiB
             diff - --flatten      | larger than 16 MiB
             """)

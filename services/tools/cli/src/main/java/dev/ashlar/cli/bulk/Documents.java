@@ -1,14 +1,19 @@
 package dev.ashlar.cli.bulk;
 
+import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PushbackReader;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import org.apache.commons.io.IOUtils;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
  * Splits an export file into one JSON document per key. The input can be JSON Lines, a JSON array, or the output of
@@ -23,14 +28,16 @@ final class Documents {
     }
 
     private static final int DOCUMENT_BYTES_MAX = 16 << 20;
-    private static final int PEEK_BYTES = 4096;
-    private static final String BLANKS_AND_COMMENTS = "(?:\\s++|//[^\\r\\n]*+|/\\*.*?\\*/)*+";
-    private static final String SECOND_EXPORT = "more text follows the end of the export; import one export at a time";
+    private static final int PEEK_CHARS = 4096;
+    /** More than Jackson reads ahead. */
+    private static final int PUSHBACK_CHARS = 1 << 16;
 
-    private final InputStream in;
+    private static final String BLANKS_AND_COMMENTS = "(?:\\s++|//[^\\r\\n]*+|/\\*.*?\\*/)*+";
+
+    private final PushbackReader in;
     private final Form form;
-    /** The parser of a JSON array; null for the other forms. */
-    private final JsonParser list;
+    /** The parser of the whole input; null for JSON Lines, where an invalid line does not end the reading. */
+    private final JsonParser parser;
     /** Position of the JSON document read last, from 1: its line number in JSON Lines, otherwise its array index. */
     private long number;
 
@@ -44,56 +51,30 @@ final class Documents {
      */
     private boolean hasForeignFields;
 
-    /**
-     * Detects the format of an export file (JSON Lines, a JSON array or etcdctl's output), and stops reading just
-     * before the first key's JSON object. The stream must support {@code mark}.
-     */
-    Documents(InputStream in) throws IOException {
-        this.in = in;
-        skipByteOrderMark();
-        this.form = detect();
-        this.list = form == Form.LIST ? JsonTree.JSON.createParser(in) : null;
-        if (form == Form.LIST) {
-            list.nextToken();
-        } else if (form == Form.ETCD) {
-            expect('{');
-            if (!etcdFields()) {
-                end();
-            }
-        }
+    Documents(InputStream bytes) throws IOException {
+        BufferedReader text = new BufferedReader(new UnicodeReader(bytes));
+        char[] start = new char[PEEK_CHARS];
+        int length = IOUtils.read(text, start);
+        this.in = new PushbackReader(text, PUSHBACK_CHARS);
+        in.unread(start, 0, length);
+        this.form = formOf(new String(start, 0, length));
+        this.parser = form == Form.LINES ? null : JsonTree.JSON.createParser(in);
     }
 
     Form form() {
         return form;
     }
 
-    private byte[] peek() throws IOException {
-        in.mark(PEEK_BYTES);
-        byte[] start = in.readNBytes(PEEK_BYTES);
-        in.reset();
-        return start;
-    }
-
-    private void skipByteOrderMark() throws IOException {
-        byte[] bytes = peek();
-        String start = new String(bytes, StandardCharsets.ISO_8859_1);
-        if (TextFile.hasUtf16Mark(bytes) || start.matches("(?s)(\0[\\[{]|[\\[{]\0).*")) {
-            throw new IOException("it is UTF-16, as PowerShell's > writes it. Make it UTF-8: iconv -f UTF-16 -t UTF-8");
-        }
+    private static Form formOf(String start) throws IOException {
         if (start.indexOf('\0') >= 0) {
             throw ImportSource.unknownFormat();
         }
-        if (start.startsWith("\u00ef\u00bb\u00bf")) {
-            in.skipNBytes(3);
-        }
-    }
-
-    private Form detect() throws IOException {
-        String start = new String(peek(), StandardCharsets.ISO_8859_1).strip();
         if (start.matches("(?s)" + BLANKS_AND_COMMENTS + "\\[" + BLANKS_AND_COMMENTS + "([{\\]].*)?")) {
             return Form.LIST;
         }
-        return start.matches("(?s)\\{\\s*\"(header|kvs|count|more)\"\\s*:.*") ? Form.ETCD : Form.LINES;
+        return start.matches("(?s)" + BLANKS_AND_COMMENTS + "\\{\\s*\"(header|kvs|count|more)\"\\s*:.*")
+                ? Form.ETCD
+                : Form.LINES;
     }
 
     /** Describes where the JSON document read last is in the input, such as "line 3", for error messages. */
@@ -114,61 +95,30 @@ final class Documents {
         if (form == Form.LINES) {
             return line();
         }
-        if (form == Form.LIST) {
-            try {
-                return listItem();
-            } catch (JsonProcessingException invalid) {
-                throw invalid.getOriginalMessage().contains("end-of-input")
-                        ? cutShort()
-                        : JsonTree.invalid(list, invalid);
-            }
+        try {
+            return item();
+        } catch (JsonProcessingException invalid) {
+            throw endsEarly(invalid) ? cutShort() : JsonTree.invalid(parser, invalid);
         }
-        int first = nonBlank();
-        if (first == ']') {
-            if (etcdFields()) {
-                throw ImportSource.unknownFormat();
-            }
-            end();
-            return null;
-        }
-        if (number > 0) {
-            if (first != ',') {
-                throw new IOException("a comma is missing after item " + number);
-            }
-            first = nonBlank();
-        }
-        number++;
-        return value(first);
     }
 
-    /** Reads the next item of a JSON array, and returns it without its comments and trailing commas. */
-    private byte[] listItem() throws IOException {
-        if (list.nextToken() == JsonToken.END_ARRAY) {
-            ended = true;
-            if (list.nextToken() != null) {
-                throw new IOException(SECOND_EXPORT);
-            }
-            return null;
+    /** Reads the next item of a JSON array, or of etcdctl's array {@code kvs}. Returns null after the last one. */
+    private byte[] item() throws IOException {
+        boolean inArray = true;
+        if (number == 0) {
+            parser.nextToken();
+            inArray = form == Form.LIST || etcdFields();
         }
-        number++;
-        ByteArrayOutputStream item = new ByteArrayOutputStream();
-        try (JsonGenerator copy = JsonTree.JSON.createGenerator(item)) {
-            copy.copyCurrentEventExact(list);
-            while (!copy.getOutputContext().inRoot()) {
-                checkSize(item);
-                list.nextToken();
-                copy.copyCurrentEventExact(list);
-            }
+        if (inArray && parser.nextToken() != JsonToken.END_ARRAY) {
+            number++;
+            return copy(parser);
         }
-        return item.toByteArray();
-    }
-
-    private void end() throws IOException {
+        if (inArray && form == Form.ETCD && etcdFields()) {
+            throw ImportSource.unknownFormat();
+        }
         ended = true;
-        for (int b = in.read(); b >= 0; b = in.read()) {
-            if (!isBlank(b)) {
-                throw new IOException(SECOND_EXPORT);
-            }
+        if (parser.nextToken() != null) {
+            throw new IOException("more text follows the end of the export; import one export at a time");
         }
         if (number == 0 && hasForeignFields) {
             throw ImportSource.unknownFormat();
@@ -176,6 +126,47 @@ final class Documents {
         if (number == 0 && !count.equals("0")) {
             throw new IOException("it has a count of keys, but no keys; export again without --count-only");
         }
+        return null;
+    }
+
+    /** Returns the value that begins at the parser's token, without its comments and trailing commas. */
+    private byte[] copy(JsonParser from) throws IOException {
+        ByteArrayOutputStream item = new ByteArrayOutputStream();
+        try (JsonGenerator copy = JsonTree.JSON.createGenerator(item)) {
+            copy.copyCurrentEventExact(from);
+            while (!copy.getOutputContext().inRoot()) {
+                checkSize(item.size());
+                from.nextToken();
+                copy.copyCurrentEventExact(from);
+            }
+        }
+        return item.toByteArray();
+    }
+
+    /**
+     * Reads the top-level fields of etcdctl's JSON output. Returns true on reaching the array {@code kvs}, and false on
+     * reaching the end of the object.
+     */
+    private boolean etcdFields() throws IOException {
+        while (parser.nextToken() != JsonToken.END_OBJECT) {
+            String name = parser.currentName();
+            if (parser.nextToken() == JsonToken.START_ARRAY && name.equals("kvs")) {
+                return true;
+            }
+            switch (name) {
+                case "header", "kvs" -> {}
+                case "count" -> count = parser.getText();
+                case "more" -> {
+                    if (parser.getText().equals("true")) {
+                        throw new IOException("the export was cut short: etcd has more keys (\"more\":true)."
+                                + " Export again without --limit");
+                    }
+                }
+                default -> hasForeignFields = true;
+            }
+            parser.skipChildren();
+        }
+        return false;
     }
 
     /**
@@ -184,118 +175,49 @@ final class Documents {
      */
     private byte[] line() throws IOException {
         while (!ended) {
-            ByteArrayOutputStream line = new ByteArrayOutputStream();
+            StringBuilder line = new StringBuilder();
             number = ++linesRead;
-            int b = in.read();
-            for (; b >= 0 && b != '\n' && b != '\r'; b = in.read()) {
-                add(line, b);
+            int c = in.read();
+            for (; c >= 0 && c != '\n' && c != '\r'; c = in.read()) {
+                checkSize(line.length());
+                line.append((char) c);
             }
-            in.mark(1);
-            if (b == '\r' && in.read() != '\n') {
-                in.reset();
+            int following = c == '\r' ? in.read() : -1;
+            if (following >= 0 && following != '\n') {
+                in.unread(following);
             }
-            ended = b < 0;
-            String text = line.toString(StandardCharsets.ISO_8859_1).strip();
-            if (text.equals("{")) {
-                byte[] object = value('{');
-                for (byte one : object) {
-                    linesRead += one == '\n' ? 1 : 0;
-                }
-                return object;
+            ended = c < 0;
+            String text = line.toString();
+            if (text.strip().equals("{")) {
+                return prettyPrinted();
             }
-            if (!text.isEmpty()) {
-                return line.toByteArray();
+            if (!text.isBlank()) {
+                return text.getBytes(StandardCharsets.UTF_8);
             }
         }
         return null;
     }
 
-    /** Reads one JSON value, whose first byte {@code first} has already been consumed. */
-    private byte[] value(int first) throws IOException {
-        ByteArrayOutputStream value = new ByteArrayOutputStream();
-        if (first != '{' && first != '[' && first != '"') {
-            for (int b = first; b >= 0 && b != ',' && b != '}' && b != ']' && !isBlank(b); b = in.read()) {
-                add(value, b);
-                in.mark(1);
-            }
-            if (value.size() == 0) {
-                throw new IOException("it is not valid JSON at " + place());
-            }
-            in.reset();
-            return value.toByteArray();
-        }
-        int depth = 0;
-        boolean text = false;
-        for (int b = first; ; b = in.read()) {
-            if (b < 0) {
-                throw cutShort();
-            }
-            add(value, b);
-            if (text) {
-                if (b == '\\') {
-                    add(value, in.read());
-                }
-                text = b != '"';
-            } else if (b == '"') {
-                text = true;
-            } else if (b == '{' || b == '[') {
-                depth++;
-            } else if (b == '}' || b == ']') {
-                depth--;
-            }
-            if (!text && depth <= 0) {
-                return value.toByteArray();
-            }
+    /** Reads the rest of an object whose first line has only its opening brace. */
+    private byte[] prettyPrinted() throws IOException {
+        in.unread('{');
+        try (JsonParser object = JsonTree.JSON.createParser(in).disable(JsonParser.Feature.AUTO_CLOSE_SOURCE)) {
+            object.nextToken();
+            byte[] document = copy(object);
+            linesRead += object.currentLocation().getLineNr() - 1;
+            StringWriter readAhead = new StringWriter();
+            object.releaseBuffered(readAhead);
+            in.unread(readAhead.toString().toCharArray());
+            return document;
+        } catch (JsonProcessingException invalid) {
+            throw endsEarly(invalid)
+                    ? cutShort()
+                    : new IOException("the object that begins on " + place() + " is not valid JSON", invalid);
         }
     }
 
-    /**
-     * Reads the top-level fields of etcdctl's JSON output. Returns true on reaching the array {@code kvs}, and false on
-     * reaching the end of the object.
-     */
-    private boolean etcdFields() throws IOException {
-        for (int first = nonBlank(); first != '}'; first = nonBlank()) {
-            String name = new String(value(first == ',' ? nonBlank() : first), StandardCharsets.UTF_8);
-            expect(':');
-            int begin = nonBlank();
-            if (name.equals("\"kvs\"") && begin == '[') {
-                return true;
-            }
-            String value = new String(value(begin), StandardCharsets.UTF_8).replace("\"", "");
-            switch (name) {
-                case "\"header\"", "\"kvs\"" -> {}
-                case "\"count\"" -> count = value;
-                case "\"more\"" -> {
-                    if (value.equals("true")) {
-                        throw new IOException("the export was cut short: etcd has more keys (\"more\":true)."
-                                + " Export again without --limit");
-                    }
-                }
-                default -> hasForeignFields = true;
-            }
-        }
-        return false;
-    }
-
-    private void expect(char wanted) throws IOException {
-        if (nonBlank() != wanted) {
-            throw new IOException("it is not valid JSON: '" + wanted + "' is missing");
-        }
-    }
-
-    private int nonBlank() throws IOException {
-        int b = in.read();
-        while (isBlank(b)) {
-            b = in.read();
-        }
-        if (b < 0) {
-            throw cutShort();
-        }
-        return b;
-    }
-
-    private static boolean isBlank(int b) {
-        return b == ' ' || b == '\n' || b == '\r' || b == '\t';
+    private static boolean endsEarly(JsonProcessingException invalid) {
+        return invalid.getOriginalMessage().contains("end-of-input");
     }
 
     private IOException cutShort() {
@@ -303,13 +225,8 @@ final class Documents {
                 "it ends " + (number == 0 ? "before the first item" : "at " + place()) + ": the export was cut short");
     }
 
-    private void add(ByteArrayOutputStream to, int b) throws IOException {
-        checkSize(to);
-        to.write(b);
-    }
-
-    private void checkSize(ByteArrayOutputStream document) throws IOException {
-        if (document.size() > DOCUMENT_BYTES_MAX) {
+    private void checkSize(int size) throws IOException {
+        if (size > DOCUMENT_BYTES_MAX) {
             throw new IOException(place() + " is longer than any value can be");
         }
     }

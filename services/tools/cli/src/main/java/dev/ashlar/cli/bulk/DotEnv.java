@@ -3,12 +3,16 @@ package dev.ashlar.cli.bulk;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Reads a {@code .env} file with the syntax of Docker Compose. It refuses variables, whose values it does not know, and
  * syntax that only a shell understands. Messages never quote a value, since these files hold secrets.
+ *
+ * <p>The library dotenv-java reads another syntax: it keeps single quotes and escapes, and knows no {@code export}.
  */
 final class DotEnv {
     private static final Pattern ASSIGNMENT = Pattern.compile("\\h*+(export\\h++)?([^\\s\\h=#'\"]++)\\h*+=");
@@ -23,31 +27,34 @@ final class DotEnv {
     private static final String VARIABLE = "\\$[A-Za-z_{($]";
     private static final String NOT_EXPANDED = "the import does not expand $NAME, ${...}, $(...) or $$" + AS_WRITTEN;
 
-    private static final List<Ambiguity> UNQUOTED = List.of(
-            new Ambiguity(VARIABLE, NOT_EXPANDED),
-            new Ambiguity("`.*`", "backticks are a command to a shell, and quotes to Node" + AS_WRITTEN),
-            new Ambiguity(
+    private static final List<Flaw> UNQUOTED = List.of(
+            new Flaw(VARIABLE, NOT_EXPANDED),
+            new Flaw("`.*`", "backticks are a command to a shell, and quotes to Node" + AS_WRITTEN),
+            new Flaw(
                     "\\\\\\z",
                     "a backslash at the end continues the line in a shell; join the lines, or write \\\\ in double quotes"),
-            new Ambiguity("\\\\[ $\"']", "a shell would remove the unquoted backslash" + AS_WRITTEN));
-    private static final List<Ambiguity> EXPORTED =
-            List.of(new Ambiguity("[ \\t][A-Za-z_]\\w*+=", "export sets a second variable; give it a line of its own"));
-    private static final List<Ambiguity> DOUBLE_QUOTED = List.of(
-            new Ambiguity("(?<!\\\\)" + VARIABLE, NOT_EXPANDED),
-            new Ambiguity(
+            new Flaw("\\\\[ $\"']", "a shell would remove the unquoted backslash" + AS_WRITTEN));
+    private static final List<Flaw> EXPORTED =
+            List.of(new Flaw("[ \\t][A-Za-z_]\\w*+=", "export sets a second variable; give it a line of its own"));
+    private static final List<Flaw> DOUBLE_QUOTED = List.of(
+            new Flaw("(?<!\\\\)" + VARIABLE, NOT_EXPANDED),
+            new Flaw(
                     "^[A-Z]:(?=\\\\).*\\\\[nrt]",
                     "\\n, \\r and \\t are escapes in double quotes, also in a path" + AS_WRITTEN));
 
+    private record Assigned(int line, String value) {}
+
     private final String[] lines;
-    private final Assignments assignments;
+    /** The last value of each name. If all were written in order, {@code --if-absent} would keep the first. */
+    private final Map<String, Assigned> assignments = new LinkedHashMap<>();
+
     private final Items items;
     /** Zero-based index of the .env file's line that is being parsed. */
     private int at;
 
     private DotEnv(String text, Items items) {
-        this.lines = text.split("\n", -1);
+        this.lines = text.lines().toArray(String[]::new);
         this.items = items;
-        this.assignments = new Assignments(items, new LinkedHashMap<>());
     }
 
     static void read(String text, Items items) throws IOException, InterruptedException {
@@ -59,7 +66,22 @@ final class DotEnv {
         if (!recognized && items.invalid() > 0) {
             throw ImportSource.unknownFormat();
         }
-        file.assignments.putAll();
+        for (Map.Entry<String, Assigned> last : file.assignments.entrySet()) {
+            items.put(
+                    "line " + last.getValue().line(),
+                    last.getKey(),
+                    last.getValue().value());
+        }
+    }
+
+    /** Records an assignment. One with a flaw is invalid, and still replaces an earlier value. */
+    private void assign(int line, String name, String value, Optional<String> flaw) {
+        if (flaw.isPresent()) {
+            assignments.remove(name);
+            items.reject("line " + line, name, flaw.get());
+        } else {
+            assignments.put(name, new Assigned(line, value));
+        }
     }
 
     /**
@@ -89,9 +111,8 @@ final class DotEnv {
             String value = BLANKS_AROUND
                     .matcher((comment.find() ? rest.substring(0, comment.start()) : rest).strip())
                     .replaceAll("");
-            List<Ambiguity> ofExport = assignment.group(1) != null ? EXPORTED : List.of();
-            assignments.add(
-                    at + 1, key, value, Ambiguity.find(UNQUOTED, value).or(() -> Ambiguity.find(ofExport, value)));
+            List<Flaw> ofExport = assignment.group(1) != null ? EXPORTED : List.of();
+            assign(at + 1, key, value, Flaw.find(UNQUOTED, value).or(() -> Flaw.find(ofExport, value)));
         }
         return true;
     }
@@ -113,12 +134,12 @@ final class DotEnv {
                     value.append(c);
                 } else if (NOTHING.matcher(line.substring(i + 1)).matches()) {
                     written.append(line, 0, i);
-                    String escapes = Ambiguity.withoutEscapedBackslashes(written.toString());
-                    assignments.add(
+                    String escapes = Flaw.withoutEscapedBackslashes(written.toString());
+                    assign(
                             firstLine,
                             key,
                             value.toString(),
-                            Ambiguity.find(quote == '"' ? DOUBLE_QUOTED : List.of(), escapes));
+                            Flaw.find(quote == '"' ? DOUBLE_QUOTED : List.of(), escapes));
                     return;
                 } else {
                     items.reject(

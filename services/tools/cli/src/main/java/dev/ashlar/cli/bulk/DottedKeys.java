@@ -22,10 +22,11 @@ final class DottedKeys {
 
     static void put(Tree root, Items items) throws IOException, InterruptedException {
         if (!(root instanceof Tree.Mapping)) {
-            throw new IOException("--flatten needs names at the top level, but this is "
-                    + (root instanceof Tree.Sequence
-                            ? "a list"
-                            : "one value; in YAML, a name ends with a colon and a blank"));
+            throw new IOException(
+                    "--flatten needs names at the top level, but this is "
+                            + (root instanceof Tree.Sequence
+                                    ? "a list"
+                                    : "one value; in YAML, a name ends with a colon and a blank. If it is JSON, add --format json"));
         }
         DottedKeys keys = new DottedKeys();
         keys.add("", root, 0);

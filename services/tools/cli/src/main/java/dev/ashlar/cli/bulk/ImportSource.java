@@ -7,11 +7,12 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
+import dev.ashlar.cli.TextFile;
 import dev.ashlar.common.backup.EtcdSnapshot;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
@@ -29,14 +30,13 @@ public final class ImportSource implements AutoCloseable {
         ENV,
         PROPERTIES,
         YAML,
-        NESTED_JSON,
-        /**
-         * The format of a {@code --flatten} input whose file name indicates neither JSON nor YAML. The input is parsed
-         * as JSON if it begins with a brace after any comments, and as YAML otherwise.
-         */
-        NESTED
+        NESTED_JSON
     }
 
+    /** The size limit of a file that is read whole. An export has none, and YAML has a lower one. */
+    static final int MEBIBYTES_MAX = 16;
+
+    private static final List<Flaw> IN_TEXT = List.of(Flaw.NUL, Flaw.innerMark("\uFEFF"));
     private static final int PEEK_BYTES = 32;
 
     private final Path path;
@@ -64,7 +64,7 @@ public final class ImportSource implements AutoCloseable {
                         "--format",
                         "json|yaml|env|properties",
                         "Format of the file. Default: env for .env, .env.* and *.env, properties for *.properties,"
-                                + " otherwise json. With --flatten, the name or the first character tells JSON from YAML.")
+                                + " otherwise json. With --flatten: json for *.json and *.jsonc, otherwise yaml.")
                 .flag("--flatten", "Read YAML or nested JSON into dotted keys, such as server.hosts[0].name.")
                 .flag("--allow-empty", "Accept empty input, and an export in which no key has a value.");
     }
@@ -109,7 +109,7 @@ public final class ImportSource implements AutoCloseable {
                 // An export may have any length. Only its items have a limit.
                 pipe.transferTo(out);
             } else {
-                out.write(pipe.readNBytes(TextFile.BYTES_MAX + 1));
+                out.write(pipe.readNBytes((MEBIBYTES_MAX << 20) + 1));
             }
         } catch (IOException failed) {
             Files.delete(copy);
@@ -144,7 +144,7 @@ public final class ImportSource implements AutoCloseable {
                     throw new CliException(
                             ExitCode.USAGE, "--flatten is for the formats json and yaml, not '" + format + "'");
                 }
-                yield Format.NESTED;
+                yield Format.YAML;
             }
         };
     }
@@ -158,11 +158,11 @@ public final class ImportSource implements AutoCloseable {
     }
 
     static IOException unknownFormat() {
-        return new IOException(
-                "its format is not known. Accepted are a folder of files, .env and .properties files"
-                        + " (under another name or from a pipe: --format env or --format properties), lines such as"
-                        + " {\"key\":\"a\",\"text\":\"b\"}, and the output of `ashlar export`, `etcdctl get -w json` and"
-                        + " `consul kv export`. YAML and nested JSON need --flatten. To store a whole file as one value, use `ashlar put KEY @FILE`");
+        return new IOException("its format is not known. Accepted are a folder of files, .env and .properties files"
+                + " (under another name or from a pipe: --format env or --format properties), lines such as"
+                + " {\"key\":\"a\",\"text\":\"b\"}, and the output of `ashlar export`, `etcdctl get -w json` and"
+                + " `consul kv export`. YAML and nested JSON need --flatten, and UTF-16 needs a byte order mark."
+                + " To store a whole file as one value, use `ashlar put KEY @FILE`");
     }
 
     /**
@@ -196,9 +196,10 @@ public final class ImportSource implements AutoCloseable {
             try (InputStream in = new BufferedInputStream(Files.newInputStream(path), 1 << 16)) {
                 refuseBackups(in);
                 switch (format) {
-                    case ENV -> DotEnv.read(TextFile.read(in, false), items);
-                    case PROPERTIES -> JavaProperties.read(TextFile.read(in, true), items);
-                    case YAML, NESTED_JSON, NESTED -> flatten(TextFile.read(in, false), items);
+                    case ENV -> DotEnv.read(text(in), items);
+                    case PROPERTIES -> JavaProperties.read(in, items);
+                    case YAML -> DottedKeys.put(YamlTree.read(text(in)), items);
+                    case NESTED_JSON -> DottedKeys.put(JsonTree.read(text(in)), items);
                     default -> complete = JsonExport.read(in, items, allowsEmpty);
                 }
             }
@@ -210,12 +211,10 @@ public final class ImportSource implements AutoCloseable {
         return items;
     }
 
-    private void flatten(String text, Items items) throws IOException, InterruptedException {
-        boolean isJson = format == Format.NESTED ? JsonTree.beginsObject(text) : format == Format.NESTED_JSON;
-        Optional<Tree> root = isJson ? JsonTree.read(text) : YamlTree.read(text);
-        if (root.isPresent()) {
-            DottedKeys.put(root.get(), items);
-        }
+    private static String text(InputStream in) throws IOException {
+        String text = TextFile.read(in, MEBIBYTES_MAX);
+        Flaw.refuse(IN_TEXT, text);
+        return text;
     }
 
     private static void refuseBackups(InputStream in) throws IOException {

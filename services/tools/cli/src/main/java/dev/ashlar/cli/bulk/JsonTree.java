@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -29,33 +28,24 @@ final class JsonTree {
         this.parser = parser;
     }
 
-    /** Whether the text begins with a brace, apart from blanks and JSON's comments. */
-    static boolean beginsObject(String text) throws IOException {
-        try (JsonParser parser = JSON.createParser(text)) {
-            return parser.nextToken() == JsonToken.START_OBJECT;
-        } catch (JsonProcessingException notJson) {
-            return false;
-        }
-    }
-
-    /** Parses the text as a single JSON document. Returns empty if it contains none. */
-    static Optional<Tree> read(String text) throws IOException {
+    /** Parses the text as a single JSON document. A text without one gives an empty mapping. */
+    static Tree read(String text) throws IOException {
         try (JsonParser parser = JSON.createParser(text)) {
             return new JsonTree(parser).document();
         }
     }
 
-    private Optional<Tree> document() throws IOException {
+    private Tree document() throws IOException {
         try {
             if (parser.nextToken() == null) {
-                return Optional.empty();
+                return Tree.empty();
             }
             Tree root = node(1);
             if (parser.nextToken() != null) {
                 throw new IOException("a second document begins on line " + line()
-                        + ". Import one at a time, or leave out" + " --flatten for the lines of an export");
+                        + ". Import one at a time, or leave out --flatten for the lines of an export");
             }
-            return Optional.of(root);
+            return root;
         } catch (JsonEOFException cut) {
             throw new IOException(
                     "it ends before its last quote or bracket is closed, so it may have been cut short", cut);

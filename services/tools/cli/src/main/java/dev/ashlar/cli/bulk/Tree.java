@@ -37,6 +37,11 @@ sealed interface Tree {
         }
     }
 
+    /** The tree of a file without a document. */
+    static Tree empty() {
+        return new Mapping(1, Map.of());
+    }
+
     static IOException secondDocument(int line) {
         return new IOException("a second document begins on line " + line + ", as for a profile of Spring."
                 + " Put each into a file of its own, and import it with its own --prefix");

@@ -14,8 +14,8 @@ import dev.ashlar.cli.Command;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.FileTrouble;
 import dev.ashlar.cli.Session;
-import dev.ashlar.cli.SmallFile;
 import dev.ashlar.cli.Terminal;
+import dev.ashlar.cli.TextFile;
 import dev.ashlar.cli.migrate.Migration;
 import dev.ashlar.cli.migrate.SourceOptions;
 import dev.ashlar.cli.output.Counted;
@@ -141,7 +141,7 @@ public final class MigrateCommand implements Command {
         }
         Path file = given.path("--passwords");
         try {
-            List<String> lines = SmallFile.lines(file);
+            List<String> lines = TextFile.lines(file);
             for (int i = 0; i < lines.size(); i++) {
                 String[] parts = lines.get(i).split(":", 2);
                 if (parts.length == 2 && !parts[0].isEmpty() && !parts[1].isEmpty()) {

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.FileTrouble;
-import dev.ashlar.cli.SmallFile;
 import dev.ashlar.cli.Terminal;
+import dev.ashlar.cli.TextFile;
 
 /**
  * The file of contexts, which are named connection profiles; its {@code use} line selects the active one. The path is
@@ -102,7 +102,7 @@ public final class Contexts {
         try {
             String section = "";
             int number = 0;
-            for (String line : SmallFile.lines(file)) {
+            for (String line : TextFile.lines(file)) {
                 number++;
                 String text = line.strip();
                 if (text.startsWith("[") && text.endsWith("]")) {
