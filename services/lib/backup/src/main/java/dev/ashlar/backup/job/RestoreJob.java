@@ -14,7 +14,6 @@ import dev.ashlar.backup.restore.RefusedException;
 import dev.ashlar.backup.restore.Request;
 import dev.ashlar.backup.restore.Restore;
 import dev.ashlar.backup.restore.RestoreRecord;
-import dev.ashlar.backup.restore.Restorer;
 import dev.ashlar.backup.restore.SeedStatus;
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.error.UnknownOutcomeException;
@@ -125,7 +124,7 @@ final class RestoreJob {
         }
         ChosenBackup chosen = ChosenBackup.of(
                 record.begunWith().map(name -> begun(path, name)).orElse(path), settings);
-        Restorer restore = Restorer.of(
+        Restore restore = new Restore(
                 stores,
                 chosen.file(),
                 chosen.contents(),
@@ -138,7 +137,7 @@ final class RestoreJob {
                         new CommandLines(List.of(), chosen.file().toString())),
                 new Restore.Settings(settings.timeout(), sortDirectory()),
                 note -> System.out.println("restore: " + note));
-        Restore.Result result = restore.plan().run(Progress.inLog(System.out, "restore"));
+        Restore.Result result = restore.run(restore.plan(), Progress.inLog(System.out, "restore"));
         System.out.println(
                 "restore: " + RestoreRecord.done(chosen.file().getFileName().toString(), chosen.contents(), result));
         if (!result.conflicts().isEmpty()) {

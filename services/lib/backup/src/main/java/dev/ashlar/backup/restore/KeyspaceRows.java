@@ -26,8 +26,11 @@ final class KeyspaceRows {
     static final class DeletedException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
+        final String keyspace;
+
         DeletedException(String name) {
             super("the keyspace " + name + " was deleted during its restore");
+            this.keyspace = name;
         }
     }
 

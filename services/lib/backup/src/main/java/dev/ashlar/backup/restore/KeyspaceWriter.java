@@ -33,9 +33,9 @@ final class KeyspaceWriter {
         keyspace.write(restoreId, rows);
     }
 
-    /** Records the row of a key that cannot expire during the restore. */
-    void expectKey() {
-        keys++;
+    /** Records the rows of keys that were sent. */
+    void expectKeys(long count) {
+        keys += count;
     }
 
     /** Records how many keys without a ttl the key table has got, by rows or through {@code /v1/kv}. */
@@ -43,9 +43,13 @@ final class KeyspaceWriter {
         lastingKeys = count;
     }
 
-    /** The cluster's number of keys. Fails if keys are missing. */
-    long count(Request request, Progress progress) throws IOException, InterruptedException {
-        KeyspaceRows.Count count = keyspace.count(done -> progress.show("checking", done, Math.max(keys, lastingKeys)));
+    /** Has the leader count the keys. */
+    KeyspaceRows.Count count(Progress progress) throws InterruptedException {
+        return keyspace.count(done -> progress.show("checking", done, Math.max(keys, lastingKeys)));
+    }
+
+    /** Fails if the count lacks keys that were sent. */
+    void check(KeyspaceRows.Count count, Request request) throws IOException {
         long missing = Math.max(keys - count.keys(), lastingKeys - (count.keys() - count.expiring()));
         if (missing > 0) {
             String what = "the keyspace " + keyspace.name() + " lacks " + missing
@@ -55,7 +59,6 @@ final class KeyspaceWriter {
             }
             throw new RefusedException(what + "Send them again with " + request.resumeCommand() + ".");
         }
-        return count.keys();
     }
 
     /** Starts the leases, and opens the keyspace to clients. The store ignores keys that arrive later. */

@@ -1,19 +1,28 @@
 package dev.ashlar.backup.restore;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
+import dev.ashlar.backup.file.Backup;
+import dev.ashlar.backup.file.Checkpoint;
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.restore.Request.Selection;
 import dev.ashlar.backup.restore.Target.Keyspace;
 import dev.ashlar.backup.restore.Target.State;
 import dev.ashlar.common.backup.BackupItem;
+import dev.ashlar.common.backup.EmptySeed;
+import dev.ashlar.common.cluster.SeedState;
 
 import static dev.ashlar.backup.file.Contents.DEFAULT;
 
-/** The decisions of a restore, as a pure function of the backup, the request and the state of the cluster. */
+/**
+ * The decisions of a restore, as a pure function of the backup, the request and the state of the cluster. A plan closes
+ * keyspaces, writes them, counts them and opens them. A checkpoint's seed closes and writes them in one step.
+ */
 final class Planner {
     private static final String UNCHANGED = "; nothing was changed. ";
 
@@ -22,7 +31,7 @@ final class Planner {
     private final Target target;
     private final boolean isFirstAttempt;
     private final CommandLines commands;
-    private final List<Step.Logical> steps = new ArrayList<>();
+    private final List<Step> steps = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private final List<String> conflicts = new ArrayList<>();
     /** The keyspaces that the steps close. */
@@ -36,38 +45,148 @@ final class Planner {
         this.commands = request.commands();
     }
 
-    static Plan<Step.Logical> plan(Contents backup, Request request, Target target) {
-        if (target.shards() == 0) {
-            return new Plan.Wait<>("the cluster has no shards yet; nothing was changed", "the cluster is forming");
+    /**
+     * @param isFirstAttempt whether the cluster has just formed from this restore's {@link #emptySeed}, so that the
+     *     request resumes although nothing was interrupted
+     */
+    static Plan plan(Backup backup, Request request, Target target, boolean isFirstAttempt) {
+        return switch (target.seed().state()) {
+            case LOST -> new Plan.Refusal(SeedStatus.LOST);
+            case FORMING -> later(target.seed().forming());
+            default ->
+                switch (backup) {
+                    case Checkpoint checkpoint -> checkpoint(checkpoint, request, target);
+                    case Contents logical -> new Planner(logical, request, target, isFirstAttempt).logical();
+                };
+        };
+    }
+
+    // ---- A checkpoint
+
+    private static Plan checkpoint(Checkpoint backup, Request request, Target target) {
+        Target.Seed seed = target.seed();
+        if (seed.state() == SeedState.RECEIVING || seed.state() == SeedState.STAGED) {
+            return later("a store is being seeded");
+        }
+        if (seed.state() == SeedState.WAITING) {
+            return obstacle(backup, request, target)
+                    .<Plan>map(Plan.Convert::new)
+                    .orElseGet(() -> seeded(
+                            List.of(new Step.SendSeed(seed.store().orElseThrow())), List.copyOf(backup.keyspaces())));
+        }
+        if (seed.isOwn() && target.isClosed()) {
+            return request.isJob() || (request.resumes() && request.only().isEmpty())
+                    ? seeded(
+                            List.of(),
+                            backup.keyspaces().stream()
+                                    .filter(name -> is(target, name, State.UNFINISHED))
+                                    .toList())
+                    : new Plan.Refusal("a restore of this checkpoint is running, or was interrupted" + UNCHANGED
+                            + "Finish an interrupted one with "
+                            + request.commands().restore(Optional.empty(), true, false) + ".");
+        }
+        // Only the Job's last mark is missing.
+        return seed.isOwn() && request.isJob()
+                ? new Plan.Steps(List.of(), List.of(), List.of())
+                : new Plan.Convert("the cluster has formed already");
+    }
+
+    /** Why a checkpoint cannot seed a cluster that waits. */
+    private static Optional<String> obstacle(Checkpoint backup, Request request, Target target) {
+        if (request.only().isPresent()) {
+            return Optional.of("only a part of it is restored");
+        }
+        if (target.shards() != backup.header().shards()) {
+            return Optional.of(
+                    "it has " + backup.header().shards() + " shards, and the cluster has " + target.shards());
+        }
+        if (target.seed().missingBytes() > 0) {
+            return Optional.of("a seeding puts all shards on one store, which lacks "
+                    + target.seed().missingBytes() + " bytes for that");
+        }
+        return backup.canSeed() ? Optional.empty() : Optional.of("it has an older data format");
+    }
+
+    private static Plan seeded(List<Step> first, List<String> closed) {
+        List<Step> steps = new ArrayList<>(first);
+        steps.add(new Step.AwaitReplicas());
+        steps.addAll(countAndOpen(closed));
+        steps.add(new Step.OpenKeys());
+        return new Plan.Steps(List.copyOf(steps), List.of(), List.of());
+    }
+
+    // ---- A logical backup
+
+    private Plan logical() {
+        boolean isWaiting = target.seed().state() == SeedState.WAITING;
+        if (target.shards() == 0 || (isWaiting && isFirstAttempt)) {
+            return new Plan.Wait("the cluster has no shards yet; nothing was changed", "the cluster is forming");
         }
         // Only the end of an unfinished restore lets such a cluster migrate.
         if (target.hasOldFormat()
-                && target.keyspaces().values().stream().noneMatch(each -> each.state() == State.UNFINISHED)) {
+                && target.keyspaces().keySet().stream().noneMatch(name -> is(name, State.UNFINISHED))) {
             String cause = "the cluster has not migrated to data format 4 yet";
-            return new Plan.Wait<>(cause + UNCHANGED + request.commands().of("status") + " shows why.", cause);
+            return new Plan.Wait(cause + UNCHANGED + commands.of("status") + " shows why.", cause);
         }
-        return new Planner(backup, request, target, false).plan();
+        Optional<Selection> only = request.keyspace(backup, target.shards());
+        Plan plan = only.map(this::oneKeyspace).orElseGet(this::cluster);
+        // A formed cluster can no longer be seeded, so a restore that would be refused must not form it.
+        if (!(plan instanceof Plan.Steps)) {
+            return plan;
+        }
+        if (isWaiting) {
+            Step form = new Step.FormClosed(target.seed().store().orElseThrow(), emptySeed(only));
+            return new Plan.Steps(List.of(form), List.of(), List.of());
+        }
+        if (only.isPresent() && (isFirstAttempt || target.seed().isOwn())) {
+            openRestOfSeed(only.get().target());
+        }
+        boolean mayLackReplicas =
+                target.seed().isOwn() || (target.isClosed() && target.seed().state() != SeedState.UNKNOWN);
+        if (mayLackReplicas && !isFirstAttempt) {
+            steps.addFirst(new Step.AwaitReplicas());
+        }
+        return steps();
     }
 
-    /** The plan for a cluster that has just formed from this restore's {@linkplain EmptySeedPlanner empty seed}. */
-    static Plan<Step.Logical> afterEmptySeed(Contents backup, Request request, Target target) {
-        return new Planner(backup, request.resuming(), target, true).plan();
+    /** The first state of a cluster that waits for this restore: as if it had been interrupted before its first key. */
+    private EmptySeed emptySeed(Optional<Selection> only) {
+        String id = request.id(backup);
+        List<EmptySeed.Keyspace> keyspaces = new ArrayList<>();
+        for (Selection each : only.map(List::of).orElseGet(() -> request.keyspaces(backup, true).stream()
+                .map(name -> Selection.whole(name, name))
+                .toList())) {
+            BackupItem limits = limitsOf(each.source());
+            keyspaces.add(new EmptySeed.Keyspace(
+                    each.target(), id, limits.keyspaceQuotaBytes(), Math.toIntExact(limits.keyspaceRequestsPerS())));
+        }
+        only.map(Selection::target)
+                .filter(name -> !name.equals(DEFAULT))
+                .ifPresent(name ->
+                        keyspaces.add(new EmptySeed.Keyspace(DEFAULT, RestoreId.ofDefaultInSeed(id, name), 0, 0)));
+        return new EmptySeed(keyspaces);
+    }
+
+    /** The seed of one keyspace has also closed {@code default} and {@code /v1/kv}. */
+    private void openRestOfSeed(String name) {
+        if (!name.equals(DEFAULT)) {
+            steps.add(new Step.Close(
+                    DEFAULT, OptionalInt.empty(), RestoreId.ofDefaultInSeed(request.id(backup), name), false));
+            steps.add(new Step.Open(DEFAULT));
+        }
+        steps.add(new Step.OpenKeys());
     }
 
     /** The item with the limits of a keyspace. A backup has none if the keyspace {@code default} has no limits. */
-    static BackupItem limitsOf(Contents backup, String name) {
+    private BackupItem limitsOf(String name) {
         return backup.keyspace(name)
                 .flatMap(Contents.Keyspace::limits)
                 .orElseGet(() -> BackupItem.keyspace(name, 0, 0));
     }
 
-    private Plan<Step.Logical> plan() {
-        return request.keyspace(backup, target.shards()).map(this::oneKeyspace).orElseGet(this::cluster);
-    }
-
     // ---- A restore that includes /v1/kv
 
-    private Plan<Step.Logical> cluster() {
+    private Plan cluster() {
         // An empty seed closes default with any number of shards. From then on, it must name the latest restore.
         boolean closesDefault =
                 target.hasOneKeyTable() || is(DEFAULT, State.UNFINISHED) || (is(DEFAULT, State.EMPTY) && hasOrigin());
@@ -85,7 +204,7 @@ final class Planner {
     }
 
     /** A migration closes {@code /v1/kv} too, and must not be taken for an interrupted restore. */
-    private Optional<Plan<Step.Logical>> migration() {
+    private Optional<Plan> migration() {
         return target.isClosed()
                         && is(DEFAULT, State.IN_USE)
                         && keyspace(DEFAULT).listed().state().equals("migrating")
@@ -95,7 +214,7 @@ final class Planner {
     }
 
     /** With {@code --resume} the operator may mean any unfinished restore, also one of a keyspace that the backup lacks. */
-    private Optional<Plan<Step.Logical>> otherRestore(List<String> names, boolean isInterrupted) {
+    private Optional<Plan> otherRestore(List<String> names, boolean isInterrupted) {
         boolean mayMeanAny =
                 request.resumes() && !isInterrupted && request.only().isEmpty();
         return target.keyspaces().keySet().stream()
@@ -107,7 +226,7 @@ final class Planner {
     }
 
     /** The restore of another backup has opened {@code default}, and has yet to open {@code /v1/kv}. */
-    private Optional<Plan<Step.Logical>> endOfOtherRestore(List<String> names) {
+    private Optional<Plan> endOfOtherRestore(List<String> names) {
         return target.isClosed() && names.contains(DEFAULT) && request.only().isEmpty() && hasOtherOrigin()
                 ? refuse("the restore of another backup has not ended" + UNCHANGED
                         + "Unless it is still running, finish it with that backup as FILE in "
@@ -115,7 +234,7 @@ final class Planner {
                 : Optional.empty();
     }
 
-    private Optional<Plan<Step.Logical>> wrongShards() {
+    private Optional<Plan> wrongShards() {
         if (request.only().isPresent()) {
             String source = request.only().get().source();
             if (backup.keyspace(source).isEmpty()) {
@@ -148,7 +267,7 @@ final class Planner {
      * The plan for resuming a restore that has ended, as when its last response was lost. It writes no key, since clients
      * may have deleted keys on purpose. A Job has yet to write its last mark.
      */
-    private Optional<Plan<Step.Logical>> finished(List<String> names) {
+    private Optional<Plan> finished(List<String> names) {
         boolean isRemembered = is(DEFAULT, State.FINISHED) || (hasOrigin() && !hasOtherOrigin());
         if (request.isJob()) {
             // If no keyspace remembers this restore, it has ended, or a client has written before it closed the keys.
@@ -181,7 +300,7 @@ final class Planner {
         return Optional.of(steps());
     }
 
-    private Optional<Plan<Step.Logical>> notEmpty(List<String> names) {
+    private Optional<Plan> notEmpty(List<String> names) {
         if (target.isClosed()
                 || (is(DEFAULT, State.UNFINISHED) && target.lastingKey().isPresent())) {
             return refuse("another restore is running, or was interrupted" + UNCHANGED
@@ -199,7 +318,7 @@ final class Planner {
         return names.stream()
                 .filter(name -> !backup.keyspaces().isEmpty() && !takesBackup(name))
                 .findFirst()
-                .map(name -> new Plan.Refusal<>(notAccepted(name)));
+                .map(name -> new Plan.Refusal(notAccepted(name)));
     }
 
     /** Only the cluster's own backups, and the one that it was restored from, can repair a deletion. */
@@ -217,7 +336,7 @@ final class Planner {
         return hasOrigin() && !RestoreId.isOf(backup, keyspace(DEFAULT).restoreId());
     }
 
-    private Plan<Step.Logical> clusterSteps(List<String> names, boolean isInterrupted) {
+    private Plan clusterSteps(List<String> names, boolean isInterrupted) {
         for (String name : names) {
             if (!takesBackup(name)) {
                 leaveAlone(name);
@@ -237,7 +356,7 @@ final class Planner {
             checkDisks(closed.stream().mapToLong(backup::rowBytes).sum(), backup.keyBytes());
         }
         writeAll();
-        countAndOpen();
+        steps.addAll(countAndOpen(closed));
         steps.add(new Step.OpenKeys());
         return steps();
     }
@@ -299,7 +418,7 @@ final class Planner {
 
     // ---- One keyspace
 
-    private Plan<Step.Logical> oneKeyspace(Selection only) {
+    private Plan oneKeyspace(Selection only) {
         String name = only.target();
         if (is(name, State.UNFINISHED)) {
             return resumedSource(only)
@@ -327,14 +446,14 @@ final class Planner {
                 .filter(source -> source.equals(only.source()) || !isAmbiguous);
     }
 
-    private Plan<Step.Logical> wholeKeyspace(String source, String name) {
+    private Plan wholeKeyspace(String source, String name) {
         if (is(name, State.MISSING) || is(name, State.EMPTY)) {
-            setLimits(name, limitsOf(backup, source));
+            setLimits(name, limitsOf(source));
             checkDisks(backup.rowBytes(source), 0);
             return write(source, name, request.id(backup));
         }
         if (!is(name, State.FINISHED) || !request.resumes()) {
-            return new Plan.Refusal<>("the keyspace " + name + " is not empty: it has other data" + UNCHANGED
+            return new Plan.Refusal("the keyspace " + name + " is not empty: it has other data" + UNCHANGED
                     + alternatives(source, name));
         }
         // A Job has yet to write its last mark, whatever clients have deleted since.
@@ -342,7 +461,7 @@ final class Planner {
                 && target.demand()
                         .filter(demand -> demand.isExact() && demand.bytes() > 0)
                         .isPresent()) {
-            return new Plan.Refusal<>(
+            return new Plan.Refusal(
                     hadFinished(name) + ", and keys were deleted since" + UNCHANGED + bringBack(source, name) + ".");
         }
         // The response to the last row may have been lost, and a script resumes until it succeeds.
@@ -350,24 +469,24 @@ final class Planner {
         return steps();
     }
 
-    private Plan<Step.Logical> write(String source, String name, String restoreId) {
+    private Plan write(String source, String name, String restoreId) {
         close(name, restoreId, false);
         markBegun();
         steps.add(new Step.WriteKeyspace(source, name));
-        countAndOpen();
+        steps.addAll(countAndOpen(closed));
         return steps();
     }
 
-    private Plan<Step.Logical> prefix(Selection only) {
+    private Plan prefix(Selection only) {
         String name = only.target();
         if (is(name, State.MISSING)) {
-            return new Plan.Refusal<>("the cluster has no keyspace " + name + UNCHANGED + "Restore all of it with "
+            return new Plan.Refusal("the cluster has no keyspace " + name + UNCHANGED + "Restore all of it with "
                     + commands.restore(Selection.whole(only.source(), name), false) + ", or first run "
                     + commands.of("keyspace", "create", name) + ".");
         }
         long savedBytes = target.demand().orElseThrow().savedBytes();
         if (savedBytes == 0) {
-            return new Plan.Refusal<>("the keyspace " + only.source()
+            return new Plan.Refusal("the keyspace " + only.source()
                     + " of the backup has no key with that prefix; nothing was changed");
         }
         Target.Listed listed = keyspace(name).listed();
@@ -381,7 +500,7 @@ final class Planner {
         return noRoom(name).orElseGet(this::steps);
     }
 
-    // ---- Steps and refusals of both
+    // ---- Steps and refusals
 
     /** A keyspace in which the restore has begun got its limits before, and the operator may have changed them since. */
     private void setLimits(String name, BackupItem limits) {
@@ -403,13 +522,14 @@ final class Planner {
     }
 
     /** A store makes no backup while {@code default} is being restored, so {@code default} opens last. */
-    private void countAndOpen() {
-        closed.forEach(name -> steps.add(new Step.Count(name)));
-        closed.reversed().forEach(name -> steps.add(new Step.Open(name)));
+    private static List<Step> countAndOpen(List<String> closed) {
+        Stream<String> opened = closed.reversed().stream().sorted(Comparator.comparing(DEFAULT::equals));
+        return Stream.<Step>concat(closed.stream().map(Step.Count::new), opened.map(Step.Open::new))
+                .toList();
     }
 
-    private Plan<Step.Logical> steps() {
-        return new Plan.Steps<>(List.copyOf(steps), List.copyOf(notes), List.copyOf(conflicts));
+    private Plan steps() {
+        return new Plan.Steps(List.copyOf(steps), List.copyOf(notes), List.copyOf(conflicts));
     }
 
     /**
@@ -431,7 +551,7 @@ final class Planner {
         }
     }
 
-    private Optional<Plan<Step.Logical>> noRoom(String name) {
+    private Optional<Plan> noRoom(String name) {
         long bytes = target.demand().map(Target.Demand::bytes).orElse(0L);
         if (bytes == 0 || keyspace(name).listed().hasRoomFor(bytes)) {
             return Optional.empty();
@@ -450,10 +570,10 @@ final class Planner {
                 + commands.of("keyspace", "compact", name) + ", or raise the quota with "
                 + commands.of("keyspace", "create", name, "--quota", quotaMib + "MiB") + ". Then repeat the restore.";
         return Optional.of(
-                listed.isCleaning() ? new Plan.Wait<>(why, "a compaction is freeing space") : new Plan.Refusal<>(why));
+                listed.isCleaning() ? new Plan.Wait(why, "a compaction is freeing space") : new Plan.Refusal(why));
     }
 
-    private Plan<Step.Logical> unfinished(String name) {
+    private Plan unfinished(String name) {
         String what = "the keyspace " + name + " has an unfinished restore";
         String giveUp = name.equals(DEFAULT)
                 ? ", or begin again with a new cluster."
@@ -461,13 +581,13 @@ final class Planner {
         Optional<String> source = sourceOf(name);
         if (source.isEmpty()) {
             Optional<Selection> only = Optional.of(Selection.whole(name, name)).filter(_ -> !name.equals(DEFAULT));
-            return new Plan.Refusal<>(what + " of another backup" + UNCHANGED + "Finish it with that backup as FILE in "
+            return new Plan.Refusal(what + " of another backup" + UNCHANGED + "Finish it with that backup as FILE in "
                     + new CommandLines(commands.connection(), "FILE").restore(only, true, false) + giveUp);
         }
         String command = isPartOfClusterRestore(name)
                 ? commands.restore(Optional.empty(), true, request.separatesApis())
                 : commands.restore(Selection.whole(source.get(), name), true);
-        return new Plan.Refusal<>(what + UNCHANGED + "Unless it is still running, finish it with " + command + giveUp);
+        return new Plan.Refusal(what + UNCHANGED + "Unless it is still running, finish it with " + command + giveUp);
     }
 
     /** The backup's keyspace from which an unfinished restore has its rows; empty for another backup. */
@@ -514,12 +634,16 @@ final class Planner {
         return "the restore of this backup had finished in the keyspace " + name;
     }
 
-    private static Plan<Step.Logical> notSaved(String source) {
-        return new Plan.Refusal<>("the backup has no keyspace " + source + "; nothing was changed");
+    private static Plan notSaved(String source) {
+        return new Plan.Refusal("the backup has no keyspace " + source + "; nothing was changed");
     }
 
-    private static Optional<Plan<Step.Logical>> refuse(String why) {
-        return Optional.of(new Plan.Refusal<>(why));
+    private static Plan later(String cause) {
+        return new Plan.Wait(cause + "; nothing was changed", cause);
+    }
+
+    private static Optional<Plan> refuse(String why) {
+        return Optional.of(new Plan.Refusal(why));
     }
 
     private Keyspace keyspace(String name) {
@@ -527,6 +651,11 @@ final class Planner {
     }
 
     private boolean is(String name, State state) {
-        return target.keyspaces().containsKey(name) && keyspace(name).state() == state;
+        return is(target, name, state);
+    }
+
+    private static boolean is(Target target, String name, State state) {
+        return target.keyspaces().containsKey(name)
+                && target.keyspaces().get(name).state() == state;
     }
 }

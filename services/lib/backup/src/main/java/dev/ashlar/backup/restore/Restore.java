@@ -3,6 +3,8 @@ package dev.ashlar.backup.restore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,31 +14,29 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
+import dev.ashlar.backup.file.Backup;
+import dev.ashlar.backup.file.Checkpoint;
 import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.Conversion;
 import dev.ashlar.backup.file.Progress;
-import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Problem;
-import dev.ashlar.common.backup.EmptySeed;
-import dev.ashlar.common.cluster.SeedState;
-import dev.ashlar.common.error.ErrorCode;
 
 /**
- * The restore of a verified logical backup, or of a part of it.
+ * The restore of a backup of either kind, or of a part of it.
  *
  * <ol>
  *   <li>{@link #plan}: a {@link Survey} reads the state of the cluster, and the {@link Planner} decides.
- *   <li>{@link Prepared#run} executes the steps. It overwrites nothing, so the next plan can continue after an interruption.
+ *   <li>{@link #run} executes the steps. It overwrites nothing, so the next plan can continue after an interruption.
  * </ol>
  *
  * <p>A failed request is an {@code AshlarException}. An object runs one plan, on one thread.
  */
-public final class Restore implements Restorer {
+public final class Restore {
     /** More revisions than locks and expiries take between two requests. */
     private static final long REVISIONS_AHEAD = 10_000;
 
@@ -55,8 +55,6 @@ public final class Restore implements Restorer {
     public record Result(long created, long present, long etcdKeys, List<String> conflicts) {}
 
     private final ApiClient stores;
-    private final Path file;
-    private final Contents backup;
     private final Request request;
     private final Settings settings;
     private final Seeding seeding;
@@ -64,7 +62,16 @@ public final class Restore implements Restorer {
     /** Numbers of the keyspaces whose limits were set. */
     private final Map<String, OptionalInt> numbers = new HashMap<>();
 
+    /** The keyspaces that this attempt fills and opens. */
     private final Map<String, KeyspaceWriter> closed = new HashMap<>();
+
+    private final Deque<Step> pending = new ArrayDeque<>();
+    /** The conversion of a checkpoint replaces the file and the backup. */
+    private Path file;
+
+    private Backup backup;
+    /** Present while the backup is a checkpoint. */
+    private Optional<CheckpointWriter> checkpoint;
     /** Revision of shard 0 when its keys were closed. */
     private OptionalLong closedAt = OptionalLong.empty();
 
@@ -73,9 +80,18 @@ public final class Restore implements Restorer {
     private boolean isSeeded;
     private boolean hasOpenedKeys;
 
-    /** @param notes receives what the user should know about a restore that succeeds */
+    /**
+     * @param conversion used if the backup is a checkpoint that cannot seed the cluster
+     * @param notes receives what the user should know about a restore that succeeds
+     */
     public Restore(
-            ApiClient stores, Path file, Contents backup, Request request, Settings settings, Consumer<String> notes) {
+            ApiClient stores,
+            Path file,
+            Backup backup,
+            Conversion conversion,
+            Request request,
+            Settings settings,
+            Consumer<String> notes) {
         this.stores = stores;
         this.file = file;
         this.backup = backup;
@@ -83,107 +99,81 @@ public final class Restore implements Restorer {
         this.settings = settings;
         this.seeding = new Seeding(stores, request, settings.timeout());
         this.tally = new Tally(notes);
-        this.hasBegun = request.resumes();
+        this.checkpoint = backup instanceof Checkpoint saved
+                ? Optional.of(new CheckpointWriter(stores, file, saved, conversion, tally))
+                : Optional.empty();
     }
 
-    @Override
-    public Prepared plan() throws IOException, InterruptedException {
-        Plan.Steps<Step.Logical> plan = awaitPlan(this::planOnce, request, settings, tally.notes);
-        return new Prepared(plan.steps(), plan.conflicts(), progress -> run(plan, progress));
+    /**
+     * Plans the restore, and changes nothing in the cluster.
+     *
+     * @throws RefusedException if the restore cannot begin. A Job whose next attempt may succeed gets an IOException
+     */
+    public Plan.Steps plan() throws IOException, InterruptedException {
+        return awaitPlan(request, false);
     }
 
-    private Plan<Step.Logical> planOnce() throws IOException, InterruptedException {
-        // Only the administrator of the whole cluster may ask about its seed.
-        boolean resumesCluster = request.resumes() && request.only().isEmpty() && !backup.isSnapshotOfNamedKeyspace();
-        SeedState seeded = resumesCluster ? SeedStatus.of(stores).state() : SeedState.UNKNOWN;
-        if (seeded == SeedState.LOST) {
-            return new Plan.Refusal<>(SeedStatus.LOST);
-        }
-        Survey survey = new Survey(stores, file, backup, request);
-        Target target = survey.read();
-        if (target.shards() == 0) {
-            return planWithoutShards(survey, target);
-        }
-        Plan<Step.Logical> plan = Planner.plan(backup, request, target);
-        if (request.resumes() && isOfOneKeyspace(target.shards())) {
-            EmptySeed seed = EmptySeedPlanner.seed(backup, request, target.shards());
-            return isClosedBy(seed) ? afterReplicas(EmptySeedPlanner.openingTheRest(plan, seed)) : plan;
-        }
-        return target.isClosed() && seeded != SeedState.UNKNOWN ? afterReplicas(plan) : plan;
-    }
-
-    private boolean isOfOneKeyspace(int shards) {
-        return request.keyspace(backup, shards)
-                .filter(one -> one.prefix().isEmpty())
-                .isPresent();
-    }
-
-    /** Whether the keys are still closed by the seed of one keyspace's restore. A token for that keyspace cannot tell. */
-    private boolean isClosedBy(EmptySeed seed) throws InterruptedException {
-        try {
-            String restoreId = new KeyspaceRows(stores, Contents.DEFAULT, OptionalInt.empty()).restoreId();
-            return restoreId.equals(seed.keyspaces().getLast().restoreId()) && KeyGate.isClosed(stores);
-        } catch (AshlarException refused) {
-            if (refused.status() != ErrorCode.FORBIDDEN.status()) {
-                throw refused;
+    /** Executes the steps that {@link #plan} has returned. */
+    public Result run(Plan.Steps plan, Progress progress) throws IOException, InterruptedException {
+        follow(plan);
+        while (!pending.isEmpty()) {
+            try {
+                execute(pending.remove(), progress);
+            } catch (KeyspaceRows.DeletedException deleted) {
+                // The other keyspaces of a seed are complete, and the last step reports this one.
+                if (checkpoint.isEmpty()) {
+                    boolean isUnfinished = isSeeded || pending.contains(new Step.OpenKeys());
+                    throw new RefusedException(deleted.getMessage() + ". Restore it again with "
+                            + (isUnfinished ? request.resumeCommand() : request.command()) + ".");
+                }
+                closed.remove(deleted.keyspace);
             }
-            return false;
         }
-    }
-
-    private static Plan<Step.Logical> afterReplicas(Plan<Step.Logical> plan) {
-        return plan instanceof Plan.Steps(List<Step.Logical> steps, List<String> notes, List<String> conflicts)
-                ? new Plan.Steps<>(
-                        Stream.concat(Stream.of(new Step.AwaitReplicas()), steps.stream())
-                                .toList(),
-                        notes,
-                        conflicts)
-                : plan;
-    }
-
-    private Plan<Step.Logical> planWithoutShards(Survey survey, Target target)
-            throws IOException, InterruptedException {
-        SeedStatus seed = SeedStatus.of(stores);
-        if (seed.state() != SeedState.WAITING) {
-            return seed.state() == SeedState.FORMING
-                    ? SeedStatus.awaitForming(stores)
-                    : Planner.plan(backup, request, target);
+        progress.done();
+        if (checkpoint.isPresent()) {
+            tally.created = backup.keys();
+            tally.etcdKeys += backup.etcdKeys();
+            hasWrittenKv = true;
         }
-        // A formed cluster can no longer be seeded, so a restore that would be refused must not form it.
-        return Planner.plan(backup, request, survey.ofEmptyCluster(seed.shards()))
-                        instanceof Plan.Refusal<Step.Logical> refusal
-                ? refusal
-                : new Plan.Steps<>(List.of(new Step.FormClosed()), List.of(), List.of());
+        if (request.isJob() || hasOpenedKeys) {
+            RestoreRecord.end(stores, request, backup, hasWrittenKv, tally.result(), tally.notes);
+        }
+        return tally.result();
     }
 
-    @FunctionalInterface
-    interface Planning<S extends Step> {
-        Plan<S> plan() throws IOException, InterruptedException;
+    /**
+     * Whether the cluster is known to have begun this restore. Until then {@code --resume} is no advice, since the
+     * unfinished restore may be another one.
+     */
+    public boolean hasBegun() {
+        return hasBegun;
     }
 
     /** Plans until there are steps. */
-    static <S extends Step> Plan.Steps<S> awaitPlan(
-            Planning<S> planning, Request request, Settings settings, Consumer<String> notes)
-            throws IOException, InterruptedException {
+    private Plan.Steps awaitPlan(Request planned, boolean isFirstAttempt) throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + settings.timeout().toNanos();
         String noted = "";
         while (true) {
-            switch (planning.plan()) {
-                case Plan.Steps<S> steps -> {
-                    steps.notes().forEach(notes);
+            Target target = new Survey(stores, file, planned).read(backup);
+            hasBegun = checkpoint.isPresent() ? target.seed().isOwn() : planned.resumes();
+            switch (Planner.plan(backup, planned, target, isFirstAttempt)) {
+                case Plan.Steps steps -> {
+                    steps.notes().forEach(tally.notes);
                     return steps;
                 }
+                case Plan.Convert(String why) -> {
+                    return convert(why);
+                }
                 case Plan.Refusal(String why) -> throw new RefusedException(why);
-                case Plan.Wait<S> wait -> {
+                case Plan.Wait(String why, String cause) -> {
                     if (System.nanoTime() - deadlineNanos >= 0) {
                         if (request.isJob()) {
-                            throw new IOException(wait.why());
+                            throw new IOException(why);
                         }
-                        throw new RefusedException(wait.why());
+                        throw new RefusedException(why);
                     }
-                    String cause = wait.cause();
                     if (!cause.equals(noted)) {
-                        notes.accept("waiting, since " + cause);
+                        tally.notes.accept("waiting, since " + cause);
                         noted = cause;
                     }
                     TimeUnit.SECONDS.sleep(1);
@@ -192,91 +182,87 @@ public final class Restore implements Restorer {
         }
     }
 
-    /** Forms a waiting cluster from an empty seed, and returns the plan that fills it. */
-    private Plan.Steps<Step.Logical> formClosed(Progress progress) throws IOException, InterruptedException {
-        SeedStatus status = SeedStatus.of(stores);
-        EmptySeed seed = EmptySeedPlanner.seed(backup, request, status.shards());
-        Answer response = seeding.send(status.store(), seed);
-        if (!response.ok()) {
-            throw Problem.of(response);
-        }
-        KeyspaceRows first =
-                new KeyspaceRows(stores, seed.keyspaces().getFirst().name(), OptionalInt.empty());
-        awaitReplicas(progress, _ -> {
-            if (!first.restoreId().equals(seed.restoreId())) {
-                throw seeding.taken();
-            }
-            hasBegun = true;
-            return true;
-        });
-        Survey survey = new Survey(stores, file, backup, request.resuming());
-        Planning<Step.Logical> filling = () -> {
-            Plan<Step.Logical> plan = Planner.afterEmptySeed(backup, request, survey.read());
-            return isOfOneKeyspace(status.shards()) ? EmptySeedPlanner.openingTheRest(plan, seed) : plan;
-        };
-        return awaitPlan(filling, request, settings, tally.notes);
+    /** Converts the checkpoint, and returns the plan for the logical backup. */
+    private Plan.Steps convert(String why) throws IOException, InterruptedException {
+        tally.notes.accept("converting the checkpoint into a logical backup, since " + why);
+        file = checkpoint.orElseThrow().converted();
+        backup = Contents.verify(file, Progress.silent());
+        checkpoint = Optional.empty();
+        return plan();
     }
 
-    private void awaitReplicas(Progress progress, Seeding.Condition more) throws InterruptedException {
-        seeding.awaitMajority(progress, more);
-        seeding.awaitSpread(progress);
-        isSeeded = true;
-    }
-
-    private Result run(Plan.Steps<Step.Logical> plan, Progress progress) throws IOException, InterruptedException {
-        try {
-            runSteps(plan, progress);
-        } catch (KeyspaceRows.DeletedException deleted) {
-            boolean isUnfinished = isSeeded || plan.steps().contains(new Step.OpenKeys());
-            throw new RefusedException(deleted.getMessage() + ". Restore it again with "
-                    + (isUnfinished ? request.resumeCommand() : request.command()) + ".");
-        }
-        progress.done();
-        if (request.isJob() || hasOpenedKeys) {
-            RestoreRecord.end(stores, request, backup, hasWrittenKv, tally.result(), tally.notes);
-        }
-        return tally.result();
-    }
-
-    @Override
-    public boolean hasBegun() {
-        return hasBegun;
-    }
-
-    private void runSteps(Plan.Steps<Step.Logical> plan, Progress progress) throws IOException, InterruptedException {
+    /** Replaces the steps that are left. */
+    private void follow(Plan.Steps plan) {
         tally.conflicts.addAll(plan.conflicts());
-        for (Step.Logical step : plan.steps()) {
-            run(step, progress);
-        }
+        pending.clear();
+        pending.addAll(plan.steps());
     }
 
-    private void run(Step.Logical step, Progress progress) throws IOException, InterruptedException {
+    private void execute(Step step, Progress progress) throws IOException, InterruptedException {
         switch (step) {
+            case Step.FormClosed form -> follow(formClosed(form, progress));
+            case Step.SendSeed send -> {
+                if (!checkpoint.orElseThrow().send(seeding, send.store(), progress)) {
+                    follow(convert("the store had no room for all its shards"));
+                }
+            }
+            case Step.AwaitReplicas _ -> awaitReplicas(progress, _ -> true);
             case Step.SetLimits limits -> setLimits(limits);
             case Step.Close close -> close(close);
             case Step.RaiseRevisions(boolean isRepeated) -> raiseRevisions(isRepeated);
             case Step.MarkBegun _ -> RestoreRecord.begin(stores, request);
-            case Step.AwaitReplicas _ -> awaitReplicas(progress, _ -> true);
             case Step.CloseKeys _ -> closeKeys();
             case Step.WriteAll write -> writeAll(write, progress);
             case Step.LookUpKeys(Optional<String> remedy) -> lookUpKeys(remedy, progress);
             case Step.WriteKeyspace write -> writeKeyspace(write, progress);
             case Step.WritePrefix write ->
                 new PrefixWriter(stores, write, tally, progress)
-                        .write(new SavedKeyspace(file, backup, write.only().source()), settings.timeout());
+                        .write(new SavedKeyspace(file, logical(), write.only().source()), settings.timeout());
             case Step.Count(String keyspace) -> count(keyspace, progress);
-            case Step.Open(String keyspace) -> closed.get(keyspace).open();
+            case Step.Open(String keyspace) -> open(keyspace);
             case Step.OpenKeys _ -> openKeys();
-            case Step.FormClosed _ -> runSteps(formClosed(progress), progress);
         }
     }
 
-    private void openKeys() throws InterruptedException {
-        if (isSeeded) {
-            seeding.missingReplicas().ifPresent(tally.notes);
+    /** The backup, in a step that the planner gives to no checkpoint. */
+    private Contents logical() {
+        return (Contents) backup;
+    }
+
+    /** Forms a waiting cluster from an empty seed, and returns the plan that fills it. */
+    private Plan.Steps formClosed(Step.FormClosed step, Progress progress) throws IOException, InterruptedException {
+        Answer response = seeding.send(step.store(), step.seed());
+        if (!response.ok()) {
+            throw Problem.of(response);
         }
-        KeyGate.open(stores);
-        hasOpenedKeys = true;
+        awaitReplicas(progress, _ -> {
+            checkSeed(step.seed().keyspaces().getFirst().name(), step.seed().restoreId());
+            return true;
+        });
+        return awaitPlan(request.resuming(), true);
+    }
+
+    private void awaitReplicas(Progress progress, Seeding.Condition more) throws InterruptedException {
+        if (checkpoint.isPresent()) {
+            CheckpointWriter seed = checkpoint.get();
+            seeding.awaitMajority(progress, view -> {
+                checkSeed(Contents.DEFAULT, seed.restoreId);
+                return seed.isEveryShardSeeded(view);
+            });
+            seed.bindKeyspaces();
+        } else {
+            seeding.awaitMajority(progress, more);
+            seeding.awaitSpread(progress);
+        }
+        isSeeded = true;
+    }
+
+    /** Fails unless the cluster began from this restore's seed. An empty keyspace would accept the later steps too. */
+    private void checkSeed(String keyspace, String restoreId) throws InterruptedException {
+        if (!new KeyspaceRows(stores, keyspace, OptionalInt.empty()).restoreId().equals(restoreId)) {
+            throw seeding.taken();
+        }
+        hasBegun = true;
     }
 
     private void setLimits(Step.SetLimits step) throws InterruptedException {
@@ -296,9 +282,10 @@ public final class Restore implements Restorer {
 
     /** ETags and fencing tokens of the lost cluster must not repeat. */
     private void raiseRevisions(boolean isRepeated) throws InterruptedException {
-        Answer response = raise(backup.restoredAbove());
+        Answer response = raise(logical().restoredAbove());
         // A shard with a long history cannot jump again, but it confirms a revision that it has passed.
-        if (response.ok() || (isRepeated && raise(backup.restoredAboveAtLeast()).ok())) {
+        if (response.ok()
+                || (isRepeated && raise(logical().restoredAboveAtLeast()).ok())) {
             return;
         }
         tally.notes.accept(
@@ -322,11 +309,12 @@ public final class Restore implements Restorer {
     }
 
     private void writeAll(Step.WriteAll step, Progress progress) throws IOException, InterruptedException {
+        Contents saved = logical();
         Optional<Set<String>> existing =
-                step.fillsKeyTable() && backup.sharesKeys() && endWatches() ? KeyGate.list(stores) : Optional.empty();
+                step.fillsKeyTable() && saved.sharesKeys() && endWatches() ? KeyGate.list(stores) : Optional.empty();
         try (KeyWriter keys = KeyWriter.ofCluster(stores, settings.timeout(), progress);
                 RowWriter rows = new RowWriter(settings.sortDirectory(), progress)) {
-            new ClusterWriter(file, backup, request, step, closed, keys, rows).write(existing, tally, progress);
+            new ClusterWriter(file, saved, request, step, closed, keys, rows).write(existing, tally, progress);
         }
         hasWrittenKv = true;
     }
@@ -337,17 +325,18 @@ public final class Restore implements Restorer {
      */
     private boolean endWatches() throws InterruptedException {
         return closedAt.isPresent()
-                && raise(Math.max(backup.restoredAbove(), closedAt.getAsLong() + REVISIONS_AHEAD))
+                && raise(Math.max(logical().restoredAbove(), closedAt.getAsLong() + REVISIONS_AHEAD))
                         .ok();
     }
 
     /** Keys with a ttl or a lease may have expired, so they never count as missing. */
     private void lookUpKeys(Optional<String> remedy, Progress progress) throws IOException, InterruptedException {
+        Contents saved = logical();
         boolean reportsMissing = remedy.isPresent();
-        Set<String> leased = reportsMissing && backup.sharesKeys() ? ClusterWriter.leasedKeys(file, backup) : Set.of();
-        progress.expect("checking", backup.keyBytes());
+        Set<String> leased = reportsMissing && saved.sharesKeys() ? ClusterWriter.leasedKeys(file, saved) : Set.of();
+        progress.expect("checking", saved.keyBytes());
         try (KeyWriter keys = KeyWriter.ofCluster(stores, settings.timeout(), progress)) {
-            backup.read(file, (item, _) -> {
+            saved.read(file, (item, _) -> {
                 if (request.takes(item) && !(reportsMissing && item.ttlMs() > 0) && !leased.contains(item.key())) {
                     keys.lookUp(item);
                 }
@@ -363,9 +352,10 @@ public final class Restore implements Restorer {
     }
 
     private void writeKeyspace(Step.WriteKeyspace step, Progress progress) throws IOException, InterruptedException {
-        progress.expect("writing", backup.rowBytes(step.source()));
+        Contents saved = logical();
+        progress.expect("writing", saved.rowBytes(step.source()));
         try (RowWriter rows = new RowWriter(settings.sortDirectory(), progress)) {
-            new SavedKeyspace(file, backup, step.source()).read((row, ttlMs) -> {
+            new SavedKeyspace(file, saved, step.source()).read((row, ttlMs) -> {
                 if (ttlMs > 0) {
                     tally.lose(row, Tally.NO_TTL);
                 } else {
@@ -377,9 +367,36 @@ public final class Restore implements Restorer {
     }
 
     private void count(String name, Progress progress) throws IOException, InterruptedException {
-        long counted = closed.get(name).count(request, progress);
-        // Keys that only /v1/kv has written are in the other figures, although default has them too.
-        long savedMax = hasWrittenKv && name.equals(Contents.DEFAULT) ? backup.keysOfDefault() : Long.MAX_VALUE;
-        tally.etcdKeys += Math.min(savedMax, counted);
+        checkpoint.ifPresent(seed -> closed.put(name, seed.keyspace(name)));
+        KeyspaceRows.Count found = closed.get(name).count(progress);
+        if (checkpoint.isEmpty()) {
+            closed.get(name).check(found, request);
+            // Keys that only /v1/kv has written are in the other figures, although default has them too.
+            long savedMax =
+                    hasWrittenKv && name.equals(Contents.DEFAULT) ? logical().keysOfDefault() : Long.MAX_VALUE;
+            tally.etcdKeys += Math.min(savedMax, found.keys());
+        } else if (found.restoreId().equals(checkpoint.get().restoreId)) {
+            checkpoint.get().check(name, found);
+        } else {
+            throw new KeyspaceRows.DeletedException(name);
+        }
+    }
+
+    /** A keyspace of a seed may have been deleted since. */
+    private void open(String name) throws IOException, InterruptedException {
+        if (closed.containsKey(name)) {
+            closed.get(name).open();
+        }
+    }
+
+    private void openKeys() throws InterruptedException {
+        if (checkpoint.isPresent()) {
+            checkpoint.get().reportDeleted(closed.keySet(), request.commands());
+        }
+        if (isSeeded) {
+            seeding.missingReplicas().ifPresent(tally.notes);
+        }
+        KeyGate.open(stores);
+        hasOpenedKeys = true;
     }
 }

@@ -20,9 +20,9 @@ final class RestoreId {
         return backup.header().clusterId() + "." + backup.header().createdMs();
     }
 
-    /** The ID with which an empty seed closes {@code default} for a restore that gives it nothing. */
-    static String ofBystander(String restoreId) {
-        return restoreId + ".rest";
+    /** The ID with which an empty seed closes {@code default} for the restore of one keyspace. */
+    static String ofDefaultInSeed(String restoreId, String keyspace) {
+        return keyspace.equals(Contents.DEFAULT) ? restoreId : restoreId + ".rest";
     }
 
     /** Whether {@code default} has this ID from the backup, or from the checkpoint that it was converted from. */

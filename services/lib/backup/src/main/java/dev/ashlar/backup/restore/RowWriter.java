@@ -42,7 +42,7 @@ final class RowWriter implements AutoCloseable {
             return;
         }
         if (ttlMs == 0) {
-            target.expectKey();
+            target.expectKeys(1);
         }
         readBytes += row.bytes().length;
         if (row.bytes().length < SORTED_BYTES_MIN) {

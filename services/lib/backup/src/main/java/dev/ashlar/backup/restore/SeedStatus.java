@@ -44,10 +44,4 @@ public record SeedStatus(SeedState state, int shards, int replicas, OptionalLong
         view.path("problems").forEach(problem -> problems.add(problem.asText()));
         return "the cluster is forming" + (problems.isEmpty() ? "" : " (" + String.join("; ", problems) + ")");
     }
-
-    /** The plan for a cluster that is {@link SeedState#FORMING}. */
-    static <S extends Step> Plan<S> awaitForming(ApiClient stores) throws InterruptedException {
-        String cause = forming(JsonValue.of(stores.ask(Call.get("/v1/cluster"))));
-        return new Plan.Wait<>(cause + "; nothing was changed", cause);
-    }
 }

@@ -131,7 +131,7 @@ final class Seeding {
             if (status.state() == SeedState.LOST) {
                 throw new RefusedException(SeedStatus.LOST);
             }
-            JsonValue view = view();
+            JsonValue view = Survey.view(stores);
             IntSummaryStatistics voters = new IntSummaryStatistics();
             view.path("shards").forEach(shard -> voters.accept(voters(shard)));
             boolean hasMajority = status.state() == SeedState.FORMED
@@ -166,7 +166,7 @@ final class Seeding {
     void awaitSpread(Progress progress) throws InterruptedException {
         long movedNanos = System.nanoTime();
         long epoch = -1;
-        for (JsonValue view = view(); !isSpread(view); view = view()) {
+        for (JsonValue view = Survey.view(stores); !isSpread(view); view = Survey.view(stores)) {
             movedNanos = view.path("map_epoch").asLong() > epoch ? System.nanoTime() : movedNanos;
             epoch = Math.max(epoch, view.path("map_epoch").asLong());
             if (System.nanoTime() - movedNanos > MOVE_PATIENCE.toNanos()) {
@@ -194,7 +194,9 @@ final class Seeding {
     /** Names the replicas that the shards still lack; empty if they have all. */
     Optional<String> missingReplicas() throws InterruptedException {
         SeedStatus status = SeedStatus.of(stores);
-        return status.state() == SeedState.COPYING ? missingReplicas(view(), status.replicas()) : Optional.empty();
+        return status.state() == SeedState.COPYING
+                ? missingReplicas(Survey.view(stores), status.replicas())
+                : Optional.empty();
     }
 
     static Optional<String> missingReplicas(JsonValue view, int wanted) {
@@ -246,10 +248,6 @@ final class Seeding {
 
     private static String storeOf(JsonValue replica) {
         return StoreId.parse(replica.path("store").asText()).name();
-    }
-
-    JsonValue view() throws InterruptedException {
-        return JsonValue.of(stores.ask(Call.get("/v1/cluster")));
     }
 
     /** A failure after which another attempt may succeed. */

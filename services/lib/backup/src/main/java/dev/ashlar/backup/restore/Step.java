@@ -1,18 +1,14 @@
 package dev.ashlar.backup.restore;
 
+import java.net.URI;
 import java.util.Optional;
 import java.util.OptionalInt;
 
 import dev.ashlar.backup.file.Contents;
+import dev.ashlar.common.backup.EmptySeed;
 
 /** One step of a restore. Each can be repeated after an interruption. */
 public sealed interface Step {
-    /** A step that {@link Restore} executes. */
-    sealed interface Logical extends Step {}
-
-    /** A step that {@link CheckpointRestore} executes. */
-    sealed interface OfCheckpoint extends Step {}
-
     /** What happens in {@code /v1/kv} to a shared key with a lease. Without its row the key would never expire. */
     enum Leased {
         WRITTEN,
@@ -21,16 +17,16 @@ public sealed interface Step {
         LEFT_OUT
     }
 
-    record SetLimits(String keyspace, boolean isNew, long quotaBytes, long requestsPerS) implements Logical {}
+    record SetLimits(String keyspace, boolean isNew, long quotaBytes, long requestsPerS) implements Step {}
 
-    record Close(String keyspace, OptionalInt number, String restoreId, boolean endsLeases) implements Logical {}
+    record Close(String keyspace, OptionalInt number, String restoreId, boolean endsLeases) implements Step {}
 
     /** @param isRepeated whether an earlier attempt may have raised them */
-    record RaiseRevisions(boolean isRepeated) implements Logical {}
+    record RaiseRevisions(boolean isRepeated) implements Step {}
 
-    record MarkBegun() implements Logical {}
+    record MarkBegun() implements Step {}
 
-    record CloseKeys() implements Logical {}
+    record CloseKeys() implements Step {}
 
     /**
      * Writes {@code /v1/kv} and the closed keyspaces.
@@ -38,30 +34,29 @@ public sealed interface Step {
      * @param fillsKeyTable whether {@code default} is closed and has the keys of {@code /v1/kv}
      * @param leavesDefaultEmpty whether {@code default} gets none of the shared keys
      */
-    record WriteAll(Leased leased, boolean fillsKeyTable, boolean leavesDefaultEmpty) implements Logical {}
+    record WriteAll(Leased leased, boolean fillsKeyTable, boolean leavesDefaultEmpty) implements Step {}
 
     /** @param remedy the command that brings missing keys back; empty if they are no failure */
-    record LookUpKeys(Optional<String> remedy) implements Logical {}
+    record LookUpKeys(Optional<String> remedy) implements Step {}
 
-    record WriteKeyspace(String source, String keyspace) implements Logical {}
+    record WriteKeyspace(String source, String keyspace) implements Step {}
 
     record WritePrefix(Request.Selection only, long bytes, OptionalInt number, int requestsPerS, boolean takesTtls)
-            implements Logical {}
+            implements Step {}
 
-    record Count(String keyspace) implements Logical, OfCheckpoint {}
+    record Count(String keyspace) implements Step {}
 
-    record Open(String keyspace) implements Logical, OfCheckpoint {}
+    record Open(String keyspace) implements Step {}
 
-    record OpenKeys() implements Logical, OfCheckpoint {}
+    record OpenKeys() implements Step {}
 
     /** For a logical backup and a cluster that waits for a restore. The plan is made again afterwards. */
-    record FormClosed() implements Logical {}
+    record FormClosed(URI store, EmptySeed seed) implements Step {}
 
-    record Convert(String why) implements OfCheckpoint {}
+    /** Writes all keys of a checkpoint, and leaves them closed. */
+    record SendSeed(URI store) implements Step {}
 
-    record SendSeed() implements OfCheckpoint {}
-
-    record AwaitReplicas() implements Logical, OfCheckpoint {}
+    record AwaitReplicas() implements Step {}
 
     /** The step as {@code --dry-run} prints it. */
     default String text() {
@@ -87,7 +82,6 @@ public sealed interface Step {
             case Open open -> "start the leases of the keyspace " + open.keyspace + ", and open it";
             case OpenKeys _ -> "open /v1/kv";
             case FormClosed _ -> "let the cluster form with its keys closed, and then write the backup into it";
-            case Convert convert -> "convert the checkpoint, since " + convert.why;
             case SendSeed _ -> "seed one store from the checkpoint, and raise the revisions above those of the backup";
             case AwaitReplicas _ -> "wait until a majority of each shard's replicas are voters";
         };

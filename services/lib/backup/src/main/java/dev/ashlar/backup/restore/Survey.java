@@ -2,6 +2,7 @@ package dev.ashlar.backup.restore;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -12,17 +13,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import dev.ashlar.backup.file.Backup;
+import dev.ashlar.backup.file.Checkpoint;
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.EtcdRow;
 import dev.ashlar.backup.restore.Request.Selection;
 import dev.ashlar.backup.restore.Target.Demand;
 import dev.ashlar.backup.restore.Target.Listed;
 import dev.ashlar.backup.restore.Target.State;
+import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
@@ -30,6 +35,8 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
 import dev.ashlar.common.backup.CheckpointFile;
+import dev.ashlar.common.cluster.SeedState;
+import dev.ashlar.common.error.ErrorCode;
 
 /** Reads the {@link Target} of a restore. It changes nothing. */
 final class Survey {
@@ -42,61 +49,138 @@ final class Survey {
 
     private final ApiClient stores;
     private final Path file;
-    private final Contents backup;
     private final Request request;
 
-    Survey(ApiClient stores, Path file, Contents backup, Request request) {
+    Survey(ApiClient stores, Path file, Request request) {
         this.stores = stores;
         this.file = file;
-        this.backup = backup;
         this.request = request;
     }
 
-    Target read() throws IOException, InterruptedException {
-        JsonValue cluster = JsonValue.of(stores.ask(Call.get("/v1/cluster")));
-        String id = cluster.path("cluster_id").asText();
+    Target read(Backup backup) throws IOException, InterruptedException {
+        return switch (backup) {
+            case Contents logical -> forLogical(logical);
+            case Checkpoint checkpoint -> forCheckpoint(checkpoint);
+        };
+    }
+
+    private Target forCheckpoint(Checkpoint backup) throws IOException, InterruptedException {
+        SeedStatus status = SeedStatus.of(stores);
+        boolean isOwn =
+                Set.of(SeedState.COPYING, SeedState.FORMED, SeedState.UNKNOWN).contains(status.state())
+                        && restoreIdOfDefault().equals(CheckpointFile.restoreId(backup.header()));
+        boolean isClosed = isOwn && KeyGate.isClosed(stores);
+        Map<String, Target.Keyspace> keyspaces = new LinkedHashMap<>();
+        for (String name : isOwn ? closedKeyspaces(stores) : Set.<String>of()) {
+            keyspaces.put(name, Target.Keyspace.of(State.UNFINISHED));
+        }
+        return unread(seed(status, isOwn), status.shards(), isClosed, keyspaces, Optional.empty());
+    }
+
+    private Target forLogical(Contents backup) throws IOException, InterruptedException {
+        // Only the administrator of the whole cluster may ask about its seed.
+        Optional<SeedStatus> status =
+                request.resumes() && request.only().isEmpty() && !backup.isSnapshotOfNamedKeyspace()
+                        ? Optional.of(SeedStatus.of(stores))
+                        : Optional.empty();
+        SeedState state = status.map(SeedStatus::state).orElse(SeedState.UNKNOWN);
+        if (state == SeedState.LOST) {
+            return withoutData(backup, status.get());
+        }
+        JsonValue cluster = view(stores);
         int shards = cluster.path("shards").size();
         if (shards == 0) {
-            return new Target(
-                    id, 0, List.of(), false, false, Optional.empty(), Map.of(), Optional.empty(), Optional.empty());
+            return withoutData(backup, SeedStatus.of(stores));
         }
         boolean hasOldFormat = hasOldFormat(cluster);
         Optional<Selection> only = request.keyspace(backup, shards);
-        List<String> names = only.map(one -> List.of(one.target()))
-                .orElseGet(() -> request.keyspaces(backup, shards == 1 && !hasOldFormat));
+        List<String> names = names(backup, shards, hasOldFormat);
         // Even if the restore does not write default, that keyspace remembers the restore that formed the cluster.
         Map<String, Target.Keyspace> keyspaces =
-                keyspaces(names.isEmpty() ? List.of(Contents.DEFAULT) : names, format(cluster) >= 4);
-        if (only.isPresent()) {
-            Optional<Demand> demand =
-                    demand(only.get(), keyspaces.get(only.get().target()));
-            return new Target(
-                    id,
-                    shards,
-                    disks(cluster),
-                    hasOldFormat,
-                    false,
-                    Optional.empty(),
-                    keyspaces,
-                    Optional.empty(),
-                    demand);
-        }
-        boolean isClosed = !hasOldFormat && KeyGate.isClosed(stores);
+                keyspaces(backup, names.isEmpty() ? List.of(Contents.DEFAULT) : names, format(cluster) >= 4);
+        boolean isClosed = only.isEmpty() && !hasOldFormat && KeyGate.isClosed(stores);
+        boolean isOwn = only.isPresent() && isClosedBySeed(backup, only.get());
         return new Target(
-                id,
+                // Another store may not have heard of the shards yet.
+                new Target.Seed(state == SeedState.UNKNOWN ? state : SeedState.FORMED, "", Optional.empty(), 0, isOwn),
+                cluster.path("cluster_id").asText(),
                 shards,
                 disks(cluster),
                 hasOldFormat,
                 isClosed,
-                isClosed ? Optional.empty() : lastingKey(hasOldFormat),
+                only.isPresent() || isClosed ? Optional.empty() : lastingKey(hasOldFormat),
                 keyspaces,
-                shards == 1 ? collision() : Optional.empty(),
-                Optional.empty());
+                only.isEmpty() && shards == 1 ? collision(backup) : Optional.empty(),
+                only.isPresent()
+                        ? demand(backup, only.get(), keyspaces.get(only.get().target()))
+                        : Optional.empty());
+    }
+
+    /** The keyspaces that the restore would write. */
+    private List<String> names(Contents backup, int shards, boolean hasOldFormat) {
+        return request.keyspace(backup, shards)
+                .map(one -> List.of(one.target()))
+                .orElseGet(() -> request.keyspaces(backup, shards == 1 && !hasOldFormat));
+    }
+
+    private Target withoutData(Contents backup, SeedStatus status) throws IOException, InterruptedException {
+        int shards = status.state() == SeedState.WAITING ? status.shards() : 0;
+        Map<String, Target.Keyspace> keyspaces = new LinkedHashMap<>();
+        for (String name : names(backup, shards, false)) {
+            // The missing keys of a prefix belong into a keyspace that is in use.
+            boolean exists = name.equals(Contents.DEFAULT) && !request.isOfPrefix();
+            keyspaces.put(name, Target.Keyspace.of(exists ? State.EMPTY : State.MISSING));
+        }
+        return unread(
+                seed(status, false), shards, false, keyspaces, shards == 1 ? collision(backup) : Optional.empty());
+    }
+
+    /** A target whose keys and disks do not matter to the plan. */
+    private static Target unread(
+            Target.Seed seed,
+            int shards,
+            boolean isClosed,
+            Map<String, Target.Keyspace> keyspaces,
+            Optional<String> collision) {
+        return new Target(
+                seed, "", shards, List.of(), false, isClosed, Optional.empty(), keyspaces, collision, Optional.empty());
+    }
+
+    private Target.Seed seed(SeedStatus status, boolean isOwn) throws IOException, InterruptedException {
+        return new Target.Seed(
+                status.state(),
+                status.state() == SeedState.FORMING ? SeedStatus.forming(view(stores)) : "",
+                Optional.of(status.store()),
+                Math.max(0, Files.size(file) - status.freeBytes().orElse(Long.MAX_VALUE)),
+                isOwn);
+    }
+
+    /** Whether the keys are still closed by the seed of one keyspace's restore. A token for that keyspace cannot tell. */
+    private boolean isClosedBySeed(Contents backup, Selection only) throws InterruptedException {
+        try {
+            return request.resumes()
+                    && only.prefix().isEmpty()
+                    && restoreIdOfDefault().equals(RestoreId.ofDefaultInSeed(request.id(backup), only.target()))
+                    && KeyGate.isClosed(stores);
+        } catch (AshlarException refused) {
+            if (refused.status() != ErrorCode.FORBIDDEN.status()) {
+                throw refused;
+            }
+            return false;
+        }
+    }
+
+    private String restoreIdOfDefault() throws InterruptedException {
+        return new KeyspaceRows(stores, Contents.DEFAULT, OptionalInt.empty()).restoreId();
+    }
+
+    static JsonValue view(ApiClient stores) throws InterruptedException {
+        return JsonValue.of(stores.ask(Call.get("/v1/cluster")));
     }
 
     /** Whether shard 0 has yet to migrate to data format 4. Its keys cannot be closed, and only a restore may read them. */
     static boolean hasOldFormat(ApiClient stores) throws InterruptedException {
-        return hasOldFormat(JsonValue.of(stores.ask(Call.get("/v1/cluster"))));
+        return hasOldFormat(view(stores));
     }
 
     private static boolean hasOldFormat(JsonValue cluster) {
@@ -109,32 +193,6 @@ final class Survey {
         return shards.size() == 0
                 ? 0
                 : shards.iterator().next().path("data").path("format").asInt();
-    }
-
-    /** The target that a new cluster will be once it has formed. */
-    Target ofEmptyCluster(int shards) throws IOException {
-        Map<String, Target.Keyspace> keyspaces = new LinkedHashMap<>();
-        for (String name : request.keyspace(backup, shards)
-                .map(one -> List.of(one.target()))
-                .orElseGet(() -> request.keyspaces(backup, shards == 1))) {
-            // The missing keys of a prefix belong into a keyspace that is in use.
-            boolean exists = name.equals(Contents.DEFAULT)
-                    && request.only().flatMap(Selection::prefix).isEmpty();
-            keyspaces.put(
-                    name,
-                    new Target.Keyspace(
-                            exists ? State.EMPTY : State.MISSING, RestoreId.NONE, false, "", Listed.UNKNOWN));
-        }
-        return new Target(
-                "",
-                shards,
-                List.of(),
-                false,
-                false,
-                Optional.empty(),
-                keyspaces,
-                shards == 1 ? collision() : Optional.empty(),
-                Optional.empty());
     }
 
     private static List<Target.Disk> disks(JsonValue cluster) {
@@ -176,19 +234,21 @@ final class Survey {
         return listed;
     }
 
-    private Map<String, Target.Keyspace> keyspaces(List<String> names, boolean hasFormat4) throws InterruptedException {
+    private Map<String, Target.Keyspace> keyspaces(Contents backup, List<String> names, boolean hasFormat4)
+            throws InterruptedException {
         Map<String, Listed> listed = list(stores);
         Stream<String> restoring =
                 listed.keySet().stream().filter(name -> listed.get(name).state().equals(RESTORING));
         Map<String, Target.Keyspace> keyspaces = new LinkedHashMap<>();
         for (String name : Stream.concat(names.stream(), restoring).distinct().toList()) {
-            keyspaces.put(name, keyspace(name, listed.getOrDefault(name, Listed.UNKNOWN), hasFormat4));
+            keyspaces.put(name, keyspace(backup, name, listed.getOrDefault(name, Listed.UNKNOWN), hasFormat4));
         }
         return keyspaces;
     }
 
     /** The state of a keyspace follows from the restores that the stores would accept there. */
-    private Target.Keyspace keyspace(String name, Listed listed, boolean hasFormat4) throws InterruptedException {
+    private Target.Keyspace keyspace(Contents backup, String name, Listed listed, boolean hasFormat4)
+            throws InterruptedException {
         KeyspaceRows rows = new KeyspaceRows(stores, name, listed.number());
         Answer fresh = rows.check(RestoreId.NONE, false);
         boolean asksOrigin =
@@ -203,7 +263,7 @@ final class Survey {
             throw Problem.of(fresh);
         }
         if (why.contains(UNFINISHED) || (!hasFormat4 && listed.state().equals(RESTORING))) {
-            return new Target.Keyspace(State.UNFINISHED, restoreId(rows), false, why, listed);
+            return new Target.Keyspace(State.UNFINISHED, restoreId(backup, rows), false, why, listed);
         }
         boolean isSame = rows.check(request.id(backup), false).ok()
                 || (request.only().isEmpty()
@@ -223,7 +283,7 @@ final class Survey {
         return origin.isEmpty() ? RestoreId.NONE : origin;
     }
 
-    private String restoreId(KeyspaceRows rows) throws InterruptedException {
+    private String restoreId(Contents backup, KeyspaceRows rows) throws InterruptedException {
         Stream<String> likely = Stream.of(request.id(backup), RestoreId.of(backup, rows.name()), RestoreId.of(backup));
         Stream<String> renamed = backup.keyspaces().stream().map(saved -> RestoreId.of(backup, saved.name()));
         for (String id : Stream.concat(likely, renamed).distinct().toList()) {
@@ -234,7 +294,8 @@ final class Survey {
         return RestoreId.NONE;
     }
 
-    private Optional<Demand> demand(Selection only, Target.Keyspace keyspace) throws IOException, InterruptedException {
+    private Optional<Demand> demand(Contents backup, Selection only, Target.Keyspace keyspace)
+            throws IOException, InterruptedException {
         KeyspaceRows rows =
                 new KeyspaceRows(stores, only.target(), keyspace.listed().number());
         SavedKeyspace saved = new SavedKeyspace(file, backup, only.source());
@@ -275,7 +336,7 @@ final class Survey {
     }
 
     /** Memory: the names of the keys of {@code default}, with a hash of each value. */
-    private Optional<String> collision() throws IOException {
+    private Optional<String> collision(Contents backup) throws IOException {
         if (backup.header().shards() == 1 || backup.keysOfDefault() == 0 || backup.keys() == 0) {
             return Optional.empty();
         }

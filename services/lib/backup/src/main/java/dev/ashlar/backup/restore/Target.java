@@ -1,12 +1,16 @@
 package dev.ashlar.backup.restore;
 
+import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
+import dev.ashlar.common.cluster.SeedState;
+
 /**
- * The state of the cluster, as far as it matters to one restore.
+ * The state of the cluster, as far as it matters to one restore. A cluster that waits for a seed appears as the empty
+ * cluster that it will be.
  *
  * @param disks of the stores that have a replica and report their capacity
  * @param hasOldFormat whether shard 0 has yet to migrate to data format 4, which an unfinished restore prevents
@@ -17,6 +21,7 @@ import java.util.OptionalInt;
  * @param demand present if the restore may add keys to a keyspace that is in use
  */
 record Target(
+        Seed seed,
         String clusterId,
         int shards,
         List<Disk> disks,
@@ -30,6 +35,17 @@ record Target(
     boolean hasOneKeyTable() {
         return shards == 1 && !hasOldFormat;
     }
+
+    /**
+     * The start of the cluster from a seed (ADR 011).
+     *
+     * @param state {@link SeedState#UNKNOWN} also if the restore has no reason to ask
+     * @param forming says that the cluster is forming, and why, if it is
+     * @param store the store that would get a seed
+     * @param missingBytes how much more room that store needs for a checkpoint
+     * @param isOwn whether the cluster began from this checkpoint, or is still closed by the seed of this one keyspace
+     */
+    record Seed(SeedState state, String forming, Optional<URI> store, long missingBytes, boolean isOwn) {}
 
     record Disk(long freeBytes, int replicas) {}
 
@@ -49,7 +65,11 @@ record Target(
      * @param hasOnlyLeases whether the keyspace would be empty after the end of its leases
      * @param why the stores' reason to refuse a new restore
      */
-    record Keyspace(State state, String restoreId, boolean hasOnlyLeases, String why, Listed listed) {}
+    record Keyspace(State state, String restoreId, boolean hasOnlyLeases, String why, Listed listed) {
+        static Keyspace of(State state) {
+            return new Keyspace(state, RestoreId.NONE, false, "", Listed.UNKNOWN);
+        }
+    }
 
     /**
      * An entry of the list of keyspaces.

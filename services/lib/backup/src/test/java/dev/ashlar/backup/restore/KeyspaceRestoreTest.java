@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import dev.ashlar.backup.FakeCluster;
 import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.Conversion;
 import dev.ashlar.backup.file.EtcdRow;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Connection;
@@ -101,9 +102,10 @@ class KeyspaceRestoreTest {
                 stores,
                 file,
                 Contents.verify(file, silent()),
+                new Conversion((_, _) -> {}, Optional.empty(), 0),
                 request,
                 new Restore.Settings(TIMEOUT, Optional.empty()),
                 notes::add);
-        return restore.plan().run(silent());
+        return restore.run(restore.plan(), silent());
     }
 }

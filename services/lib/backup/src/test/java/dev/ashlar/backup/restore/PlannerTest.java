@@ -2,11 +2,13 @@ package dev.ashlar.backup.restore;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -15,9 +17,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.ashlar.backup.Samples;
+import dev.ashlar.backup.file.Checkpoint;
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.restore.Target.State;
+import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupItem;
+import dev.ashlar.common.backup.EmptySeed;
+import dev.ashlar.common.backup.ShardManifest;
+import dev.ashlar.common.cluster.SeedState;
 
 import static dev.ashlar.backup.Samples.item;
 import static dev.ashlar.backup.Samples.keyRow;
@@ -28,7 +35,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The plans for a backup with the keyspaces {@code default} and {@code a}. A cluster is new, except for what its cell
  * says. {@code a=@all} is an unfinished restore of the whole backup, {@code a=@a} one of that keyspace, and {@code a=@x} one
  * of another backup. In a plan, {@code +a} sets the limits, {@code [a} closes, {@code [a!} also ends the leases, {@code #a}
- * counts and {@code a]} opens. {@code d} is {@code default}. A Job selects one keyspace by its snapshot.
+ * counts and {@code a]} opens. {@code d} is {@code default}. A Job selects one keyspace by its snapshot. The backup is logical
+ * unless the request says {@code checkpoint}. {@code own} is a cluster that began from this restore's seed, and
+ * {@code first} the plan right after the empty seed, which {@code form} lists.
  */
 class PlannerTest {
     private final Contents backup;
@@ -79,10 +88,65 @@ class PlannerTest {
         only=a prefix      | a=IN_USE needs=41 login      | prefix
         """)
     void steps(String request, String cluster, String expected) {
-        Plan.Steps<Step.Logical> plan = (Plan.Steps<Step.Logical>) plan(request, cluster);
+        assertSteps(request, cluster, expected);
+    }
+
+    @ParameterizedTest(name = "{0} with {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+        checkpoint          | seed=WAITING                         | seed await #a #d a] d] kv]
+        checkpoint job      | seed=WAITING                         | seed await #a #d a] d] kv]
+        checkpoint resume   | seed=COPYING own closed d=@all b=@x  | await #d d] kv]
+        checkpoint job      | seed=COPYING own closed d=@all b=@x  | await #d d] kv]
+        checkpoint resume   | seed=FORMED own closed               | await kv]
+        checkpoint job      | seed=FORMED own                      | ''
+        -                   | seed=WAITING                         | form(d=@all,a=@all<100)
+        separate            | seed=WAITING shards=3                | form(d=@all,a=@all<100)
+        only=a as=b         | seed=WAITING                         | form(b=@a<100,d=@a.rest)
+        only=d              | seed=WAITING shards=3                | form(d=@d)
+        resume first        | seed=FORMED closed d=@all a=@all     | [d [a raise [kv write #d #a a] d] kv]
+        resume              | seed=FORMED closed d=@all a=@all     | await [d [a raise [kv write #d #a a] d] kv]
+        resume              | seed=FORMED                          | [d +a [a raise [kv write #d #a a] d] kv]
+        only=a resume first | a=@a                                 | [a a>a #a a] [d d] kv]
+        only=a resume       | own a=@a                             | await [a a>a #a a] [d d] kv]
+        only=a resume       | own a=FINISHED needs=0               | await [d d] kv]
+        only=d resume       | own d=@d shards=3                    | await [d d>d #d d] kv]
+        """)
+    void stepsWithASeed(String request, String cluster, String expected) {
+        assertSteps(request, cluster, expected);
+    }
+
+    @ParameterizedTest(name = "{0} with {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+        checkpoint only=a resume | seed=WAITING            | Convert | only a part of it
+        checkpoint format3       | seed=WAITING            | Convert | an older data format
+        checkpoint               | seed=WAITING shards=2   | Convert | it has 1 shards, and the cluster has 2
+        checkpoint job           | seed=WAITING lacks=1    | Convert | lacks 1 bytes
+        checkpoint               | seed=FORMED             | Convert | has formed already
+        checkpoint resume        | seed=FORMED own         | Convert | has formed already
+        checkpoint job           | seed=UNKNOWN            | Convert | has formed already
+        checkpoint               | seed=COPYING own closed | Refusal | `ashlar restore F --resume`
+        checkpoint only=a resume | seed=COPYING own closed | Refusal | `ashlar restore F --resume`
+        checkpoint resume        | seed=FORMING            | Wait    | is forming (a coordinator is down)
+        checkpoint resume        | seed=RECEIVING          | Wait    | is being seeded
+        checkpoint resume        | seed=STAGED             | Wait    | is being seeded
+        checkpoint resume        | seed=LOST               | Refusal | a disk was lost
+        resume                   | seed=LOST shards=0      | Refusal | a disk was lost
+        -                        | seed=FORMING shards=0   | Wait    | is forming (a coordinator is down)
+        -                        | seed=STAGED shards=0    | Wait    | no shards
+        resume first             | seed=WAITING            | Wait    | no shards
+        -                        | seed=WAITING shards=3   | Refusal | --separate-apis
+        only=a prefix            | seed=WAITING            | Refusal | has no keyspace a
+        only=a resume            | own a=IN_USE            | Refusal | is not empty
+        """)
+    void obstaclesToASeed(String request, String cluster, String kind, String words) {
+        assertThat(plan(request, cluster).toString()).startsWith(kind).contains(words);
+    }
+
+    private void assertSteps(String request, String cluster, String expected) {
+        Plan.Steps plan = (Plan.Steps) plan(request, cluster);
 
         assertThat(plan.steps().stream()
-                                .map(PlannerTest::brief)
+                                .map(this::brief)
                                 .collect(Collectors.joining(" "))
                                 .replace("default", "d")
                         + " conflict".repeat(plan.conflicts().size()))
@@ -140,12 +204,13 @@ class PlannerTest {
     @ParameterizedTest
     @CsvSource({
         "-, small, a disk may fill up",
+        "resume first, closed d=@all a=@all small, a disk may fill up",
         "only=a, small, a disk may fill up",
         "only=a prefix, a=IN_USE needs=40 small, a disk may fill up",
         "only=a prefix, a=IN_USE needs=41 login, the room is unverified"
     })
     void doubtfulRoomIsNoted(String request, String cluster, String words) {
-        assertThat(((Plan.Steps<Step.Logical>) plan(request, cluster)).notes())
+        assertThat(((Plan.Steps) plan(request, cluster)).notes())
                 .singleElement()
                 .asString()
                 .contains(words);
@@ -168,7 +233,7 @@ class PlannerTest {
                         "`ashlar --context prod restore 'my file' --only-keyspace a --prefix 'it'\\''s $x' --user root`");
     }
 
-    private Plan<Step.Logical> plan(String request, String cluster) {
+    private Plan plan(String request, String cluster) {
         Map<String, String> asked = facts(request);
         Optional<Request.Selection> only = Optional.ofNullable(asked.get("only"))
                 .map(source -> new Request.Selection(
@@ -178,14 +243,22 @@ class PlannerTest {
                         false,
                         Optional.empty()));
         return Planner.plan(
-                backup,
+                asked.containsKey("checkpoint") ? checkpoint(asked.containsKey("format3") ? 3 : 4) : backup,
                 new Request(
                         asked.containsKey("resume"),
                         asked.containsKey("separate"),
                         only,
                         asked.containsKey("job"),
                         new CommandLines(List.of(), "F")),
-                target(facts("d=EMPTY a=MISSING b=MISSING shards=1 " + cluster)));
+                target(facts("d=EMPTY a=MISSING b=MISSING shards=1 seed=UNKNOWN lacks=0 " + cluster)),
+                asked.containsKey("first"));
+    }
+
+    private static Checkpoint checkpoint(int format) {
+        return new Checkpoint(
+                new BackupHeader("cluster", 1, "0.6.0", 1),
+                List.of(new ShardManifest(
+                        0, format, "10.4.2", 9, 5, new TreeMap<>(Map.of("default", 5L, "a", 2L)), "")));
     }
 
     /** Each keyspace uses 60 bytes of a quota of 100. */
@@ -214,6 +287,12 @@ class PlannerTest {
         }
         int shards = Integer.parseInt(facts.get("shards"));
         return new Target(
+                new Target.Seed(
+                        SeedState.valueOf(facts.get("seed")),
+                        "the cluster is forming (a coordinator is down)",
+                        Optional.of(URI.create("http://127.0.0.1:1")),
+                        Long.parseLong(facts.get("lacks")),
+                        facts.containsKey("own")),
                 "c-1",
                 shards,
                 List.of(new Target.Disk(
@@ -233,7 +312,7 @@ class PlannerTest {
                 .collect(Collectors.toMap(fact -> fact[0], fact -> fact[fact.length - 1], (_, later) -> later));
     }
 
-    private static String brief(Step.Logical step) {
+    private String brief(Step step) {
         return switch (step) {
             case Step.SetLimits limits -> "+" + limits.keyspace();
             case Step.Close close -> "[" + close.keyspace() + (close.endsLeases() ? "!" : "");
@@ -247,7 +326,18 @@ class PlannerTest {
             case Step.Count count -> "#" + count.keyspace();
             case Step.Open open -> open.keyspace() + "]";
             case Step.OpenKeys _ -> "kv]";
-            case Step.FormClosed _, Step.AwaitReplicas _ -> step.text();
+            case Step.SendSeed _ -> "seed";
+            case Step.AwaitReplicas _ -> "await";
+            case Step.FormClosed form ->
+                form.seed().keyspaces().stream().map(this::brief).collect(Collectors.joining(",", "form(", ")"));
         };
+    }
+
+    private String brief(EmptySeed.Keyspace keyspace) {
+        String id = keyspace.restoreId()
+                .replace(RestoreId.of(backup), "@all")
+                .replace(RestoreId.of(backup, "a"), "@a")
+                .replace(RestoreId.of(backup, "default"), "@d");
+        return keyspace.name() + "=" + id + (keyspace.quotaBytes() == 0 ? "" : "<" + keyspace.quotaBytes());
     }
 }

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.backup.FakeCluster;
 import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.Conversion;
 import dev.ashlar.backup.file.EtcdRow;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.client.error.AshlarException;
@@ -532,13 +533,14 @@ class RestoreTest {
                     stores,
                     file,
                     Contents.verify(file, silent()),
+                    new Conversion((_, _) -> {}, Optional.empty(), 0),
                     options,
                     new Restore.Settings(TIMEOUT, Optional.empty()),
                     notes::add);
-            Restorer.Prepared plan = restore.plan();
+            Plan.Steps plan = restore.plan();
             Files.write(file, later);
             afterPlan.run();
-            return plan.run(progress);
+            return restore.run(plan, progress);
         }
     }
 }

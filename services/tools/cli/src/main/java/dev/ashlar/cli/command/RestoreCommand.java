@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 import dev.ashlar.backup.file.Conversion;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.restore.CommandLines;
+import dev.ashlar.backup.restore.Plan;
 import dev.ashlar.backup.restore.RefusedException;
 import dev.ashlar.backup.restore.Request;
 import dev.ashlar.backup.restore.Restore;
-import dev.ashlar.backup.restore.Restorer;
 import dev.ashlar.backup.restore.Step;
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
@@ -116,7 +116,7 @@ public final class RestoreCommand implements Command {
                 ApiClient stores = session.busyStores(timeoutMs)) {
             Request request = request(session, given, user, source.name());
             String label = given.has(ONLY) ? "" : "note: ";
-            Restorer restore = Restorer.of(
+            Restore restore = new Restore(
                     stores,
                     source.file(),
                     source.contents(),
@@ -124,7 +124,7 @@ public final class RestoreCommand implements Command {
                     request,
                     settings,
                     note -> err.println(label + note));
-            Restorer.Prepared plan = restore.plan();
+            Plan.Steps plan = restore.plan();
             if (given.has("--dry-run")) {
                 return print(session, plan);
             }
@@ -190,7 +190,7 @@ public final class RestoreCommand implements Command {
                 given.has("--resume"), given.has("--separate-apis"), only, false, new CommandLines(connection, file));
     }
 
-    private static int print(Session session, Restorer.Prepared plan) {
+    private static int print(Session session, Plan.Steps plan) {
         PrintStream out = new MessageStream(session.terminal().out());
         List<String> steps = plan.steps().stream().map(Step::text).toList();
         if (session.output() == OutputFormat.json) {
@@ -203,10 +203,10 @@ public final class RestoreCommand implements Command {
         return ExitCode.OK.number();
     }
 
-    private static Restore.Result write(PrintStream err, Restorer restore, Restorer.Prepared plan, Request request)
+    private static Restore.Result write(PrintStream err, Restore restore, Plan.Steps plan, Request request)
             throws InterruptedException {
         try {
-            return plan.run(Progress.onTerminal(err, "restore"));
+            return restore.run(plan, Progress.onTerminal(err, "restore"));
         } catch (Conversion.ImpossibleException impossible) {
             throw new CliException(ExitCode.REFUSED, impossible.getMessage() + ". " + next(restore, request));
         } catch (IOException changed) {
@@ -219,7 +219,7 @@ public final class RestoreCommand implements Command {
         }
     }
 
-    private static String next(Restorer restore, Request request) {
+    private static String next(Restore restore, Request request) {
         if (request.isOfPrefix()) {
             return "What was restored stays; repeat the command: " + request.command();
         }
