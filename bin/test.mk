@@ -175,7 +175,7 @@ test-native: FORKS = $(NATIVE_FORKS)
 #   rules of consensus, the same code in both     TwinTest, LostCoordinatorDiskTest, EtcdFaultsTest
 #   the Java client, which is a JVM in both       ClientThroughLeaderKillTest
 NATIVE_WITHOUT = cluster/*Test commits/*Test documents/*Test history/*Test layers/*Test manifests/*Test tools/*Test \
-  rollout/TwinTest etcd/EtcdAfterFinalizeTest placement/LostCoordinatorDiskTest etcd/EtcdFaultsTest client/ClientThroughLeaderKillTest
+  rollout/TwinTest etcd/EtcdPortCanaryTest placement/LostCoordinatorDiskTest etcd/EtcdFaultsTest client/ClientThroughLeaderKillTest
 NATIVE_TESTS = dev/ashlar/acceptance/**/*Test $(NATIVE_WITHOUT:%=!dev/ashlar/acceptance/%)
 
 # WITHOUT_TAGS=faults,campaign leaves out the tests that the suite `faults` has.

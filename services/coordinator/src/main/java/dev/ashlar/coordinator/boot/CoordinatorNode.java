@@ -360,7 +360,10 @@ public class CoordinatorNode {
                 checkForFaults();
                 refreshPeers();
                 int newest = DataDirectory.newestFormat();
-                running.control().coordinatorsRead(membersBelow(newest).isEmpty() ? newest : 0);
+                running.control()
+                        .coordinatorsRead(
+                                membersBelow(newest).isEmpty() ? newest : 0,
+                                membersBelow(DataDirectory.FORMAT_AT_FIRST));
                 running.control().tick();
                 hurrySeeding();
                 running.control().coordinatorsSilent(silentMembers());

@@ -74,7 +74,7 @@ final class GroupStart {
                         access.certificates()
                                 .map(certificates -> new PeerSecurity(certificates::client, certificates::server))
                                 .orElse(PeerSecurity.NONE)
-                                .withProof(access::peerProof, proof -> access.acceptsPeer(proof, directory.format()))
+                                .withProof(access::peerProof, access::acceptsPeer)
                                 .withSender(senders::own, senders::admits),
                         /* keepsReserve= */ false,
                         // The control loops need a lease without gaps, and no client request waits for them.

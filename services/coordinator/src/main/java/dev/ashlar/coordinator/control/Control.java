@@ -79,6 +79,7 @@ public final class Control {
 
     private boolean paused;
     private volatile int formatOfCoordinators;
+    private volatile List<String> coordinatorsOfOldData = List.of();
     /** Empty while it is unknown. */
     private volatile Optional<Boolean> awaitsRestore = Optional.of(false);
 
@@ -326,9 +327,10 @@ public final class Control {
             if (ordinary.isPresent()) {
                 Seeding seeding = seeding(leading, observed, nowMs);
                 firstFormat(state).ifPresent(commands::addFirst);
-                seeding.placement((ClusterCommand.PlaceShards) ordinary.get())
-                        .filter(_ -> !seeding.awaitsFormat(state))
-                        .ifPresent(commands::add);
+                seeding.placement((ClusterCommand.PlaceShards) ordinary.get()).ifPresent(commands::add);
+            }
+            if (new OldData(state, observed, coordinatorsOfOldData, nowMs).isFinalizeDue()) {
+                commands.addFirst(new ClusterCommand.Finalize(OldData.FORMAT, wallMs.getAsLong()));
             }
             commands.addAll(damageEvents(leading, state, observed));
             commands.replaceAll(command -> withCause(command, state, leading, nowMs));
@@ -391,17 +393,20 @@ public final class Control {
         long nowMs = monotonicMs.getAsLong();
         return session().flatMap(leading -> {
             Observed observed = leading.observations().snapshot();
-            if (InitialPlacement.decide(state, observed, nowMs, 0).isEmpty()) {
-                return Optional.empty();
-            }
-            if (awaitsRestore.isEmpty()) {
+            if (awaitsRestore.isEmpty()
+                    && InitialPlacement.decide(state, observed, nowMs, 0).isPresent()) {
                 return Optional.of("waiting for the API server of Kubernetes: the StatefulSet store says whether the"
                         + " cluster waits for a restore, and has not been read yet. Check the Role rollout, and"
                         + " that the NetworkPolicies admit the port of the API server");
             }
-            return Optional.of("waiting for all coordinators: a restore can begin when each of them has responded")
-                    .filter(_ -> seeding(leading, observed, nowMs).awaitsFormat(state));
+            return Optional.empty();
         });
+    }
+
+    /** Why old data keeps the cluster closed; empty when it does not, or this coordinator does not lead. */
+    public Optional<String> migration() {
+        return observed()
+                .flatMap(observed -> new OldData(group.state(), observed, coordinatorsOfOldData, nowMs()).problem());
     }
 
     /** The number of voters that each shard should have. */
@@ -419,8 +424,7 @@ public final class Control {
                     Seeding seeding = seeding(leading, observed, nowMs);
                     boolean mayPlace =
                             InitialPlacement.decide(state, observed, nowMs, 0).isPresent()
-                                    && !isPlacementDelayed(state)
-                                    && !seeding.awaitsFormat(state);
+                                    && !isPlacementDelayed(state);
                     return seeding.state(state, mayPlace);
                 })
                 .orElse(SeedState.UNKNOWN);
@@ -442,9 +446,15 @@ public final class Control {
                         .anyMatch(delaysPlacement);
     }
 
-    /** Sets the newest data format that all coordinators read. */
-    public void coordinatorsRead(int format) {
+    /**
+     * Sets what the coordinators read.
+     *
+     * @param format the newest data format that all of them read
+     * @param older those that are not known to read data format 4
+     */
+    public void coordinatorsRead(int format, List<String> older) {
         formatOfCoordinators = format;
+        coordinatorsOfOldData = older;
     }
 
     /**

@@ -3,7 +3,6 @@ package dev.ashlar.coordinator.control;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import dev.ashlar.common.cluster.ShardFormat;
@@ -48,7 +47,7 @@ public final class FinalizeChecks {
 
     /**
      * Throws {@code no_leader}, which clients retry, until every running store has reported. A new leader of the
-     * coordinators has no reports at first, and would take that for enough disk space and quota.
+     * coordinators has no reports at first, and would take that for enough disk space.
      */
     static void requireReports(ClusterState state, Observed observed) {
         List<String> stores = state.presentStores().stream()
@@ -69,14 +68,11 @@ public final class FinalizeChecks {
 
     /** The stores that report too little disk space for the migration to the next data format, by name. */
     static List<String> storesWithoutSpace(ClusterState state, Observed observed) {
-        return storesReporting(state, observed, why -> !why.isEmpty() && !why.contains(ShardFormat.QUOTA_REACHED));
-    }
 
-    private static List<String> storesReporting(ClusterState state, Observed observed, Predicate<String> obstacle) {
         return state.presentStores().stream()
                 .filter(store -> observed.store(store.id()).stream()
                         .flatMap(seen -> seen.replicas().values().stream())
-                        .anyMatch(replica -> obstacle.test(replica.data().migration())))
+                        .anyMatch(replica -> replica.data().migration().contains(ShardFormat.SPACE)))
                 .map(store -> store.id().name())
                 .toList();
     }
@@ -90,18 +86,6 @@ public final class FinalizeChecks {
                     "the migration to the new data format needs twice the size of the largest shard as free disk space,"
                             + " and these stores have less: " + String.join(", ", stores)
                             + ". Nothing was changed; grow their volumes first");
-        }
-    }
-
-    /** Throws {@code conflict} if puts of {@code /v1/kv} that succeed now would be refused after the migration. */
-    static void requireQuota(ClusterState state, Observed observed) {
-        if (!storesReporting(state, observed, why -> why.contains(ShardFormat.QUOTA_REACHED))
-                .isEmpty()) {
-            throw new ApiException(
-                    ErrorCode.CONFLICT,
-                    ShardFormat.QUOTA_REACHED
-                            + ", which the new data format also applies to /v1/kv. Nothing was changed; raise the quota with"
-                            + " `ashlar keyspace create default --quota SIZE`, or remove it with `--quota 0`");
         }
     }
 

@@ -65,6 +65,7 @@ public class ClusterAnswer {
                 ? Health.of(state, phases.observed(), node.silentMembers(), phases.nowMs())
                         .during(running.control().seeding())
                         .delayedBy(running.control().placementObstacle(), node.silentMembers())
+                        .closedBy(running.control().migration())
                         .with(stores, coordinators)
                         .withVoters(coordinators, group.unhealthy(), group.alarms())
                 : follower(running);

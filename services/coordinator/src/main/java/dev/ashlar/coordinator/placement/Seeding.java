@@ -29,13 +29,6 @@ import dev.ashlar.coordinator.state.ShardRecord;
  * @param reports the seeds of the stores whose heartbeats are fresh
  */
 public record Seeding(boolean awaitsRestore, Map<StoreId, SeedState> reports) {
-    /** The data format of a seed's rows. A cluster below it could never open its keys. */
-    private static final int SEED_FORMAT = 4;
-
-    /** Whether the cluster expects a seed, and must first be finalized, which needs every coordinator. */
-    public boolean awaitsFormat(ClusterState state) {
-        return state.meta().formatVersion() < SEED_FORMAT && (waits() || reports.containsValue(SeedState.STAGED));
-    }
 
     /**
      * The first placement, in place of the one that {@link InitialPlacement} has decided; empty while the cluster

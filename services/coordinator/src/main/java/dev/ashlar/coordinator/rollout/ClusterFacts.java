@@ -26,7 +26,6 @@ import dev.ashlar.coordinator.state.ShardRecord;
  * @param addresses by store: {@code host:port} of its HTTP API
  */
 record ClusterFacts(
-        int dataFormat,
         Set<String> voters,
         Set<String> votersOfAnyShard,
         String leader,
@@ -54,7 +53,6 @@ record ClusterFacts(
         state.presentStores().forEach(store -> addresses.put(store.id().name(), store.httpAddress()));
         Optional<ShardRecord> first = Optional.ofNullable(state.shards().get(0));
         return new ClusterFacts(
-                state.meta().formatVersion(),
                 first.stream()
                         .flatMap(shard -> shard.voters().stream())
                         .map(ClusterFacts::name)

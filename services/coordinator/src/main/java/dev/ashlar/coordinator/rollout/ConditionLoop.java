@@ -195,6 +195,9 @@ public final class ConditionLoop {
     }
 
     private Keys keys(Control.Seen seen, Condition before) throws InterruptedException {
+        if (control.migration().isPresent()) {
+            return Keys.OLD_FORMAT;
+        }
         ClusterFacts cluster = ClusterFacts.of(seen);
         String address = cluster.addresses().get(cluster.leader());
         boolean allShards = seen.state().shards().size() > 1

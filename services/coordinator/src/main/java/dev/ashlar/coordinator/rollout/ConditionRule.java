@@ -155,6 +155,11 @@ final class ConditionRule {
             case KEYSPACE_CLOSED ->
                 restoring("A restore has closed a keyspace. Unless it is still running, finish it as"
                         + " `ashlar status` says.");
+            case OLD_FORMAT ->
+                Optional.of(new Condition(
+                        Cause.STARTING,
+                        "The cluster is closed until its data has format 4. `ashlar status` shows the progress of the"
+                                + " migration, or what it waits for."));
             case UNKNOWN -> Optional.empty();
         };
     }

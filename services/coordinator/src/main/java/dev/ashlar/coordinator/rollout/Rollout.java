@@ -23,7 +23,6 @@ import dev.ashlar.coordinator.rollout.verdict.Verdict;
  * </ol>
  */
 final class Rollout {
-    private static final int FORMAT_WITH_KEYSPACES = 4;
 
     /** Argo CD applies the two StatefulSets of one commit separately, and the coordinators should roll first. */
     private static final long START_DELAY_S = 3;
@@ -374,9 +373,7 @@ final class Rollout {
     }
 
     private Optional<String> setupObstacle() {
-        if (cluster.dataFormat() < FORMAT_WITH_KEYSPACES) {
-            return Optional.of("the probes need data format " + FORMAT_WITH_KEYSPACES + ": run ashlar finalize");
-        }
+
         return Optional.of(set.obstacle()).filter(text -> !text.isEmpty());
     }
 

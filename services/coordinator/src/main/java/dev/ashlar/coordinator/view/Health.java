@@ -29,8 +29,8 @@ import dev.ashlar.coordinator.state.StoreRecord;
  * Health of the cluster, with the problems as text for people.
  *
  * <ol>
- *   <li>{@code unavailable}: some keys cannot be written, because the shards are not placed yet, or a shard has no
- *       leader or cannot commit.
+ *   <li>{@code unavailable}: some keys cannot be written, because the shards are not placed or not migrated yet, or a
+ *       shard has no leader or cannot commit.
  *   <li>{@code degraded}: all keys are served, but a store, replica or coordinator is missing, starts, stops, has an
  *       alarm or is no healthy voter ({@link VoterHealth}). Also while a new leading coordinator is still collecting heartbeats.
  *   <li>{@code ok}: none of this.
@@ -101,6 +101,13 @@ public record Health(String word, List<String> problems) {
     public Health delayedBy(Optional<String> obstacle, List<String> silentCoordinators) {
         return obstacle.map(why -> new Health(word, List.of(why))
                         .plus(silentCoordinators.stream().map(Health::silent).toList()))
+                .orElse(this);
+    }
+
+    /** This health with the migration of old data, which keeps the cluster closed. */
+    public Health closedBy(Optional<String> migration) {
+        return migration
+                .map(line -> new Health("unavailable", List.of(line)).plus(problems))
                 .orElse(this);
     }
 
@@ -177,6 +184,9 @@ public record Health(String word, List<String> problems) {
 
     /** The sentence for the summary of an unavailable cluster. Outages come first among the problems. */
     String outage() {
+        if (problems.getFirst().startsWith(ClusterView.MIGRATING)) {
+            return "The cluster is closed until its data is migrated.";
+        }
         return problems.getFirst().contains(ClusterView.CANNOT_COMMIT)
                 ? "A shard cannot commit writes."
                 : "A shard has no leader.";

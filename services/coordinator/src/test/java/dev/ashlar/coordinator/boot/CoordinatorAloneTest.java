@@ -386,7 +386,7 @@ class CoordinatorAloneTest {
         return node.running()
                 .orElseThrow()
                 .control()
-                .register(new RegisterRequest(name, disk, "", "127.0.0.1:1", "127.0.0.1:2", "0.1.0", 1))
+                .register(new RegisterRequest(name, disk, "", "127.0.0.1:1", "127.0.0.1:2", "0.1.0", 4))
                 .get(30, TimeUnit.SECONDS);
     }
 

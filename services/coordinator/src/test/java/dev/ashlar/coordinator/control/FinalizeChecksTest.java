@@ -55,7 +55,11 @@ class FinalizeChecksTest {
 
     @Test
     void aFollowerWithoutTheSpaceForTheMigrationRefusesFinalize() {
-        Observed observed = observed(Map.of(id("a"), reporting("leader", ""), id("c"), reporting("follower", "waits")));
+        Observed observed = observed(Map.of(
+                id("a"),
+                reporting("leader", ""),
+                id("c"),
+                reporting("follower", "waits: it needs " + ShardFormat.SPACE)));
 
         assertThatThrownBy(() -> FinalizeChecks.requireSpace(old, observed))
                 .isInstanceOfSatisfying(ApiException.class, refusal -> assertThat(refusal.code())
@@ -66,14 +70,11 @@ class FinalizeChecksTest {
     }
 
     @Test
-    void aFullQuotaRefusesFinalizeAndIsNotTakenForAFullDisk() {
-        Observed full = observed(Map.of(id("a"), reporting("leader", "waits: " + ShardFormat.QUOTA_REACHED)));
+    void theQuotaThatAnEarlierReleaseReportsIsNotTakenForAFullDisk() {
+        String quota = "waits: the keyspace default has reached 95 % of its quota";
 
-        assertThatThrownBy(() -> FinalizeChecks.requireQuota(old, full))
-                .hasMessageContainingAll("Nothing was changed", "--quota");
-        assertThat(FinalizeChecks.storesWithoutSpace(old, full)).isEmpty();
-        assertThatCode(() -> FinalizeChecks.requireQuota(old, observed(Map.of(id("a"), reporting("leader", "waits")))))
-                .doesNotThrowAnyException();
+        assertThat(FinalizeChecks.storesWithoutSpace(old, observed(Map.of(id("a"), reporting("leader", quota)))))
+                .isEmpty();
     }
 
     @Test

@@ -30,6 +30,7 @@ class ConditionRuleTest {
     @ParameterizedTest
     @CsvSource({
         "FORMED,    OPEN,            healthy,     SERVING",
+        "FORMED,    OLD_FORMAT,      progressing, STARTING",
         "FORMED,    CLOSED,          progressing, RESTORING",
         "FORMED,    MIGRATING,       progressing, RESTORING",
         "FORMED,    KEYSPACE_CLOSED, progressing, RESTORING",

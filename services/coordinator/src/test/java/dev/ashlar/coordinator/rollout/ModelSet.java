@@ -35,7 +35,7 @@ final class ModelSet {
     int replicas = 3;
     int partition = Plan.RESTING_PARTITION;
     String obstacle = "";
-    int dataFormat = 4;
+
     Set<String> voters = Set.of("store-0", "store-1", "store-2");
     Map<String, String> unhealthy = Map.of();
     Map<Trial, Verdict> verdicts = Map.of();
@@ -144,7 +144,7 @@ final class ModelSet {
         StoreSet set = new StoreSet(current, update, update, partition, Map.copyOf(annotations), wanted, obstacle);
         Plan plan = Rollout.decide(
                 set,
-                new ClusterFacts(dataFormat, voters, voters, "", "", unhealthy, Map.of()),
+                new ClusterFacts(voters, voters, "", "", unhealthy, Map.of()),
                 new Evidence(verdicts, baseline),
                 ++nowS);
         boolean takesServingPod = plan.delete().filter(Pod::isReady).isPresent()

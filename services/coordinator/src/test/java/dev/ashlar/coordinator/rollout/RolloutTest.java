@@ -122,11 +122,11 @@ class RolloutTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"coordinators", "finalize", "voter", "rollout-soak", "LAG_MAX"})
+    @CsvSource({"coordinators", "voter", "rollout-soak", "LAG_MAX"})
     void obstacleHoldsTheFirstPod(String cause) {
         switch (cause) {
             case "coordinators" -> set.obstacle = "the coordinators are rolling";
-            case "finalize" -> set.dataFormat = 3;
+
             case "voter" -> set.unhealthy = Map.of("store-0", "the voter has a slow disk");
             case "rollout-soak" -> set.set("soak", "soon");
             default -> set.set("thresholds", "LAG_MAX=0");

@@ -81,9 +81,10 @@ public enum EtcdError {
     WATCH_INTERRUPTED(
             Code.UNAVAILABLE,
             "ashlar: a revision was compacted while its events were being sent; open the watch again"),
+    /** From a leader of 0.7.0, in the first moments of a cluster. So is {@link #NO_KEY_TABLE}. */
     NOT_FINALIZED(
-            Code.FAILED_PRECONDITION,
-            "ashlar: this cluster still has the data format of an older version; run `ashlar finalize` to use etcd's API"),
+            Code.UNAVAILABLE,
+            "ashlar: the leader has not adopted the cluster's data format yet; nothing was changed. Try again"),
     ANSWER_TOO_LARGE(
             Code.RESOURCE_EXHAUSTED,
             "ashlar: the response would be too large; nothing was changed. Ask for fewer keys with a limit"),
@@ -109,9 +110,7 @@ public enum EtcdError {
             "ashlar: this keyspace is being migrated from etcd, and opens at the cutover; nothing was changed. If"
                     + " `ashlar migrate` was interrupted, repeat it"),
     NO_KEY_TABLE(
-            Code.FAILED_PRECONDITION,
-            "ashlar: a migration from etcd needs data format 4; nothing was changed. Run `ashlar finalize`, and wait until"
-                    + " `ashlar status` shows that format"),
+            Code.UNAVAILABLE, "ashlar: the leader does not have data format 4 yet; nothing was changed. Try again"),
     COPY_BEHIND(
             Code.FAILED_PRECONDITION,
             "ashlar: the revision of the keyspace is not below that of the etcd; nothing was changed. Use a new keyspace"),
@@ -119,10 +118,8 @@ public enum EtcdError {
             Code.FAILED_PRECONDITION,
             "ashlar: a change of the etcd does not continue the copy, so the two differ. Discard the copy with"
                     + " `ashlar migrate --abort`, and migrate again"),
-    JOINING(
-            Code.UNAVAILABLE,
-            "ashlar: the keys of /v1/kv are being added to this keyspace; nothing was changed. Try again in some seconds."
-                    + " `ashlar status` shows the progress of a migration"),
+    /** The migration to data format 4 has not ended. Stores send the name to each other, so it must not change. */
+    JOINING(Code.UNAVAILABLE, "ashlar: the cluster does not serve clients yet; nothing was changed. Try again later"),
     REVOKING(
             Code.UNAVAILABLE,
             "ashlar: the keyspace is deleting the keys of a large lease; nothing was changed. Try again in some seconds"),

@@ -1,7 +1,5 @@
 package dev.ashlar.raft;
 
-import java.util.List;
-
 /**
  * Command submitted to a group, together with the callback that reports its outcome. On the replica that submitted the
  * command, the state machine receives this same object and reports the outcome to it. Every other replica sees only
@@ -13,13 +11,6 @@ import java.util.List;
 public interface Command {
     /** The replicated content. Must not change after submission. */
     byte[] bytes();
-
-    /**
-     * The commands that replace this one in the log entry and are applied together. Usually the command itself alone.
-     */
-    default List<? extends Command> parts() {
-        return List.of(this);
-    }
 
     /**
      * Approximate number of rows that applying this command reads or changes. Later entries wait while an entry is

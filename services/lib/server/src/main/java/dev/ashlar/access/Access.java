@@ -57,7 +57,7 @@ import dev.ashlar.common.dns.Names;
  */
 public final class Access implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Access.class);
-    private static final int FORMAT_WITH_PEER_PROOFS = 3;
+
     private static final String STALLED_RELOAD = ClusterView.LOGINS_BROKEN
             + "a process has not read its tokens or the file access for a minute, so revoked rights may still work;"
             + " restart the process whose liveness check fails";
@@ -317,15 +317,9 @@ public final class Access implements AutoCloseable {
         return files.map(known -> TokenTable.proof(known.peerToken())).orElse("");
     }
 
-    /**
-     * Whether a process may use the Raft port, given the hash of the peer token that it sent ({@link #peerProof}).
-     * Older releases send no hash, and may be running during a rolling upgrade. The hash is therefore required only
-     * once the whole cluster uses data format 3 or later, which those releases do not support.
-     *
-     * @param dataFormat the data format version that is in effect for the whole cluster
-     */
-    public boolean acceptsPeer(String proof, int dataFormat) {
-        return !on || dataFormat < FORMAT_WITH_PEER_PROOFS || tokens().isPeerProof(proof);
+    /** Whether a process may use the Raft port, given the hash of the peer token that it sent ({@link #peerProof}). */
+    public boolean acceptsPeer(String proof) {
+        return !on || tokens().isPeerProof(proof);
     }
 
     /**

@@ -11,14 +11,8 @@ import dev.ashlar.store.membership.ReadyState;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * Tracks the store's startup, during which two errors are sent as a retryable 503 instead of a 409, which clients do
- * not retry. Both may be temporary in a new cluster:
- *
- * <ul>
- *   <li>The request needs a newer data format. The cluster has the oldest format until its shards are assigned to
- *       stores.
- *   <li>The keyspace does not exist. The leader may not have created the keyspaces declared in the configuration yet.
- * </ul>
+ * Tracks the store's startup, during which a missing keyspace is a retryable 503 instead of a 409, which clients do not
+ * retry. The leader may not have created the keyspaces declared in the configuration yet.
  *
  * <p>Thread-safe.
  */
@@ -55,28 +49,15 @@ public class StoreStart {
     }
 
     /**
-     * Throws an {@link ApiException} unless the cluster has been upgraded to at least the given data format. The error
+     * Throws an {@link ApiException} unless the cluster has been upgraded to a data format above 4. The error
      * is a retryable 503 if this store cannot tell yet, for example while it starts.
      *
      * @param refusal the error message if the cluster's format is definitely older
      */
     public void requireFormat(int format, String refusal) {
         if (replicas.format() < format) {
-            confirmBelowFormat(format);
-            throw new ApiException(ErrorCode.CONFLICT, refusal);
+            throw hasCaughtUp() && map.confirmed() ? new ApiException(ErrorCode.CONFLICT, refusal) : starting();
         }
-    }
-
-    /**
-     * Throws a retryable 503 if the cluster may already have been upgraded to data format {@code format} without this
-     * store knowing, for example while the store starts. Call this before refusing a request because the cluster's
-     * format is too old, since clients do not retry that refusal.
-     */
-    public void confirmBelowFormat(int format) {
-        if (!hasCaughtUp()) {
-            throw starting();
-        }
-        map.confirmBelowFormat(format);
     }
 
     public static ApiException starting() {

@@ -35,7 +35,6 @@ import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.api.AccessRoute;
 import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.api.RouteSupport;
-import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.audit.AuditLog;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.config.StoreMemory;
@@ -44,6 +43,7 @@ import dev.ashlar.store.forward.Leaders;
 import dev.ashlar.store.membership.ArchiveReport;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.membership.Membership;
+import dev.ashlar.store.membership.MigrationGate;
 import dev.ashlar.store.replica.LoginGate;
 import dev.ashlar.store.replica.Pace;
 import dev.ashlar.store.replica.Replica;
@@ -59,7 +59,6 @@ public class ArchiveRoute {
 
     private static final String CLUSTER = "cluster";
     private static final String MANIFEST = "manifest";
-    private static final int FORMAT_MIN = 4;
 
     /** The largest number that every JSON parser reads exactly. */
     private static final long NUMBER_MAX = (1L << 53) - 1;
@@ -74,13 +73,14 @@ public class ArchiveRoute {
     private static final int READERS_MAX = 100;
 
     private final ClusterMap map;
-    private final StoreStart start;
+
     private final Replicas replicas;
     private final Leaders leaders;
     private final Membership membership;
     private final AuditLog audit;
     private final Access access;
     private final LoginGate logins;
+    private final MigrationGate gate;
     private final ArchiveReport report;
     private final StoreConfig config;
     private final ArchiveReads reads;
@@ -94,7 +94,6 @@ public class ArchiveRoute {
     ArchiveRoute(
             Vertx vertx,
             ClusterMap map,
-            StoreStart start,
             Replicas replicas,
             Leaders leaders,
             Membership membership,
@@ -104,11 +103,13 @@ public class ArchiveRoute {
             StoreMemory memory,
             Access access,
             AccessRoute filter,
-            LoginGate logins) {
+            LoginGate logins,
+            MigrationGate gate) {
+        this.gate = gate;
         this.access = access;
         this.logins = logins;
         this.map = map;
-        this.start = start;
+
         this.replicas = replicas;
         this.leaders = leaders;
         this.membership = membership;
@@ -168,10 +169,6 @@ public class ArchiveRoute {
         if (!named.equals(map.state().clusterId())) {
             throw new ApiException(ErrorCode.CONFLICT, "this store is not a member of that cluster");
         }
-        start.requireFormat(
-                FORMAT_MIN,
-                (isBackup ? "a checkpoint" : "archiving") + " needs data format " + FORMAT_MIN
-                        + ": run `ashlar finalize`");
     }
 
     private void report(RoutingContext routing, QueryString query) {
@@ -253,6 +250,7 @@ public class ArchiveRoute {
         if (replica == null || replica.stopped()) {
             throw LeaderWait.noLeader(shard, "this store has no replica of it");
         }
+        gate.check(replica);
         logins.checkCopy(replica, List.of(), access.isOfAdmin(routing.request()));
         return replica;
     }

@@ -35,6 +35,7 @@ import dev.ashlar.store.forward.LeaderWait;
 import dev.ashlar.store.forward.Leaders;
 import dev.ashlar.store.kv.KvView;
 import dev.ashlar.store.membership.Membership;
+import dev.ashlar.store.membership.MigrationGate;
 import dev.ashlar.store.replica.LoginGate;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
@@ -57,7 +58,7 @@ public class ShardSections {
     private static final long RETRY_MS = 200;
     private static final long ANSWER_TIMEOUT_MS = 5_000;
     private static final int CONNECT_TIMEOUT_MS = 2_000;
-    private static final int COMPACT_FORMAT_MIN = 4;
+
     private static final int PROBLEM_BYTES_MAX = 64 << 10;
 
     private final Vertx vertx;
@@ -68,6 +69,7 @@ public class ShardSections {
     private final HttpClient http;
     private final boolean servesEtcd;
     private final LoginGate logins;
+    private final MigrationGate gate;
 
     @Inject
     ShardSections(
@@ -77,7 +79,9 @@ public class ShardSections {
             Membership membership,
             Access access,
             StoreConfig config,
-            LoginGate logins) {
+            LoginGate logins,
+            MigrationGate gate) {
+        this.gate = gate;
         this.logins = logins;
         this.servesEtcd = config.etcdPort() != 0;
         this.vertx = vertx;
@@ -136,14 +140,13 @@ public class ShardSections {
         }
     }
 
-    /** While a rollback is possible, the earlier release must be able to restore every backup. */
     private ShardExport.Form form(Wanted wanted) {
-        return new ShardExport.Form(
-                wanted.compact() && replicas.format() >= COMPACT_FORMAT_MIN, servesEtcd, wanted.excluded());
+        return new ShardExport.Form(wanted.compact(), servesEtcd, wanted.excluded());
     }
 
     private KvView led(Replica replica, Wanted wanted) throws IOException {
         confirm(replica, Scope.ALL);
+        gate.check(replica);
         logins.checkCopy(replica, wanted.excluded().names(), wanted.isAdmin());
         return replica.kv().view();
     }

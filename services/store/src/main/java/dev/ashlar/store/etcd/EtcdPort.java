@@ -30,7 +30,6 @@ import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.etcd.adapter.EtcdBackends;
 import dev.ashlar.store.etcd.admin.AutoCompaction;
 import dev.ashlar.store.etcd.admin.DeclaredKeyspaces;
-import dev.ashlar.store.etcd.local.KeysJoin;
 import dev.ashlar.store.etcd.metrics.CallRecorder;
 import dev.ashlar.store.etcd.metrics.KeyspaceMetrics;
 
@@ -49,7 +48,7 @@ public class EtcdPort {
     private final Origins origins;
     private final EtcdBackends backends;
     private final DeclaredKeyspaces declared;
-    private final KeysJoin join;
+
     private final AutoCompaction compaction;
     private final KeyspaceMetrics metrics;
     private final CallRecorder recorder;
@@ -65,7 +64,6 @@ public class EtcdPort {
             AccessRoute filter,
             EtcdBackends backends,
             DeclaredKeyspaces declared,
-            KeysJoin join,
             AutoCompaction compaction,
             KeyspaceMetrics metrics,
             CallRecorder recorder,
@@ -77,7 +75,7 @@ public class EtcdPort {
         this.origins = filter.origins();
         this.backends = backends;
         this.declared = declared;
-        this.join = join;
+
         this.compaction = compaction;
         this.metrics = metrics;
         this.recorder = recorder;
@@ -91,7 +89,7 @@ public class EtcdPort {
      */
     public void open() {
         // A store without the port may lead, while a rollout has given it to others.
-        join.start();
+
         // The HTTP API reaches the keyspaces without the port.
         declared.start();
         compaction.start();

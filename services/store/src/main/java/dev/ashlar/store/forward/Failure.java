@@ -14,8 +14,7 @@ public record Failure(Kind kind, String detail) {
     /** Kinds of failure. All but {@link #UNKNOWN} promise that nothing was changed. */
     public enum Kind {
         NO_LEADER(ErrorCode.NO_LEADER, 1_000, EtcdError.NO_LEADER),
-        /** The leader is adding the keys of {@code /v1/kv} to the keyspace {@code default}. */
-        JOINING(ErrorCode.NO_LEADER, 1_000, EtcdError.JOINING),
+
         /** The leader is deleting the keys of a large lease. */
         REVOKING(ErrorCode.NO_LEADER, 1_000, EtcdError.REVOKING),
         /** The deadline has passed, or the client has gone. */

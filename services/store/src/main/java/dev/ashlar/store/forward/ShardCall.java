@@ -203,7 +203,6 @@ final class ShardCall<Q, R> extends Deadlines.Entry {
 
     private boolean mayRetry(Result<R> result) {
         return is(result, Failure.Kind.NO_LEADER)
-                || is(result, Failure.Kind.JOINING)
                 || is(result, Failure.Kind.REVOKING)
                 || (is(result, Failure.Kind.OVERLOADED) && leftNanos(leaderWait.nowNanos()) > OVERLOAD_RETRY_LEFT_NANOS)
                 || (is(result, Failure.Kind.UNKNOWN)

@@ -149,7 +149,9 @@ public class ClusterResource {
                 problems.add("shard " + shard.shard() + NO_LEADER);
             }
         }
-        boolean stalled = problems.stream().anyMatch(problem -> problem.contains(ClusterView.CANNOT_COMMIT));
+        boolean stalled = problems.stream()
+                .anyMatch(problem ->
+                        problem.contains(ClusterView.CANNOT_COMMIT) || problem.startsWith(ClusterView.MIGRATING));
         return new ClusterView(
                 state.clusterId(),
                 membership.name(),

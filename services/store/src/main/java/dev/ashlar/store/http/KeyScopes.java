@@ -34,7 +34,6 @@ import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.audit.Author;
 import dev.ashlar.store.audit.ChangeAudit;
 import dev.ashlar.store.kv.command.KeyspaceRef;
-import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.membership.ClusterMap;
 
 /**
@@ -42,8 +41,6 @@ import dev.ashlar.store.membership.ClusterMap;
  * {@code /v1/keyspaces/{name}}:
  *
  * <ol>
- *   <li>Refuse the request until the cluster's upgrade is finalized, since until then the leader may run an older
- *       release.
  *   <li>Find the keyspace. In a cluster with one shard, {@code default} resolves to the same keys as {@code /v1/kv};
  *       with several shards, it has its own keys like any other keyspace.
  *   <li>Admit the request within the keyspace's rate limit, concurrency limit and memory budget, which also apply to
@@ -141,9 +138,7 @@ public class KeyScopes {
             route.accept(KeyScope.ofKeyTables(shards, changes.author(request, Keyspaces.DEFAULT_NAME)));
             return;
         }
-        start.requireFormat(
-                KeyTableStatus.FORMAT,
-                "the HTTP API reaches keyspaces once the upgrade is finalized. Nothing was changed; run `ashlar finalize`");
+
         // While the keyspaces declared in the configuration are still being created, a missing keyspace gets a
         // retryable error. Call awaitsKeyspaces() before the lookup: otherwise creation could finish between the two,
         // and the client would get a permanent error for a keyspace that now exists.

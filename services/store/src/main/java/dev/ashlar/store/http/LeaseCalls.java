@@ -135,7 +135,9 @@ final class LeaseCalls {
             case INVALID_TOKEN -> new ApiException(ErrorCode.UNAUTHENTICATED, "the token is no longer valid");
             case USER_EMPTY -> KeyspaceRef.loginRequired();
             case NO_KEYSPACE -> KeyspaceRef.deleted();
-            case RESTORING, COPYING, JOINING, REVOKING -> KeyspaceRef.refusal(error);
+            case RESTORING, COPYING, REVOKING -> KeyspaceRef.refusal(error);
+            case JOINING ->
+                new ApiException(ErrorCode.NO_LEADER, failed.getMessage().replaceFirst("^ashlar: ", ""), 1_000);
             case TOO_MANY_REQUESTS -> KeyScopes.overloaded(keyspace);
             case TOO_MANY_LEASES ->
                 new ApiException(ErrorCode.CONFLICT, error.text().replaceFirst("^ashlar: ", ""));
@@ -147,8 +149,7 @@ final class LeaseCalls {
                         ErrorCode.VALUE_TOO_LARGE,
                         "the value is too large for a put with a lease. Nothing was changed");
             case NO_SPACE -> noSpace(request);
-            // NOT_FINALIZED: the leader has not yet learned that `ashlar finalize` enabled this call after an upgrade.
-            // This store saw the call enabled before accepting it, so the error is temporary and retryable.
+
             case NO_LEADER, NOT_FINALIZED -> Failure.expired(Replicas.KEYSPACES).httpError();
             case TIMEOUT ->
                 method == Method.LEASE_TIME_TO_LIVE

@@ -130,6 +130,7 @@ class PlainRequests implements Shortcut.FastPath {
         int shards = map.shards();
         Replica replica = shards == 0 ? null : replicas.of(ShardHash.shardOf(key, shards));
         boolean isAdmitted = replica != null
+                && replica.isMigrated()
                 && (replica.leads() || replica.mayAnswerReads())
                 && !drain.isDraining()
                 && access.passesAgain(channel, head.authorization(), new Permission.Read(key))

@@ -29,6 +29,7 @@ import dev.ashlar.store.forward.Result;
 import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.membership.Membership;
+import dev.ashlar.store.membership.MigrationGate;
 import dev.ashlar.store.replica.LoginGate;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
@@ -52,13 +53,21 @@ public class Reads {
 
     private final Replicas replicas;
     private final LoginGate logins;
+    private final MigrationGate gate;
     private final LeaderClient leader;
     private final Membership membership;
     private final long heartbeatMs;
     private final ReadProtocol protocol = new ReadProtocol();
 
     @Inject
-    Reads(Replicas replicas, LeaderClient leader, Membership membership, StoreConfig config, LoginGate logins) {
+    Reads(
+            Replicas replicas,
+            LeaderClient leader,
+            Membership membership,
+            StoreConfig config,
+            LoginGate logins,
+            MigrationGate gate) {
+        this.gate = gate;
         this.logins = logins;
         this.heartbeatMs = config.heartbeatMs();
         this.replicas = replicas;
@@ -158,7 +167,7 @@ public class Reads {
         if (replica == null || (read.options().stale() && (!replica.votes() || replica.stopped()))) {
             return Optional.empty();
         }
-        if (read.options().stale()) {
+        if (read.options().stale() && replica.isMigrated()) {
             long ageMs = replica.group().stalenessMs(read.scope());
             if (ageMs <= read.options().maxStalenessMs() || !isBetweenHeartbeats(replica, ageMs)) {
                 stale(read, replica, ageMs);
@@ -196,6 +205,9 @@ public class Reads {
     }
 
     private boolean serveAsLeader(Read read, Replica replica) {
+        if (gate.opensSoon(replica)) {
+            return false;
+        }
         serve(read.exchange(), read.options(), replica, read.source());
         return true;
     }
@@ -244,6 +256,7 @@ public class Reads {
             return;
         }
         try {
+            gate.check(replica, !replica.isMigrated() && isOfRestore(exchange));
             logins.check(replica, exchange.keyspace());
             source.respond(exchange, options, replica);
         } catch (ApiException refused) {
@@ -270,9 +283,11 @@ public class Reads {
     }
 
     private static boolean isClosed(PendingRequest exchange, Replica replica) {
-        return replica.kv().keyTable().isClosed()
-                && exchange.keyspace().isKeyTable()
-                && !QueryString.findFlag(exchange.request().query(), ReadOptions.RESTORE);
+        return replica.kv().keyTable().isClosed() && exchange.keyspace().isKeyTable() && !isOfRestore(exchange);
+    }
+
+    private static boolean isOfRestore(PendingRequest exchange) {
+        return QueryString.findFlag(exchange.request().query(), ReadOptions.RESTORE);
     }
 
     private void respond(PendingRequest exchange, ReadOptions options, Replica replica, Optional<Item> found) {

@@ -21,8 +21,6 @@ import dev.ashlar.raft.Command;
  * command begins, and the encoded message.
  */
 public final class KeyspaceSubmission implements Command {
-    /** First data format whose versions know these commands. */
-    public static final int FORMAT = 3;
 
     private static final byte KIND = 'K';
     private static final int RECURSION_MAX = 1_000;

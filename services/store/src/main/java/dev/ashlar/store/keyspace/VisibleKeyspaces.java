@@ -36,11 +36,7 @@ public final class VisibleKeyspaces {
             boolean isBeingRestored,
             boolean isBeingCopied,
             boolean answers,
-            boolean isCleaning) {
-        public boolean canBeJoined() {
-            return !isJoined && !isBeingRestored;
-        }
-    }
+            boolean isCleaning) {}
 
     private final Map<Integer, Seen> byNumber = new ConcurrentHashMap<>();
     private volatile KeyspaceList list = KeyspaceList.getDefaultInstance();

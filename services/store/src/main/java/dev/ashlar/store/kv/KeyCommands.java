@@ -109,7 +109,7 @@ final class KeyCommands implements TxnRun.Writes {
     /**
      * Finds and deletes keys in one step, for requests with an idempotency key and for leaders of earlier versions. The
      * search passes over any number of tombstones. So leaders leave out the ends of the range without keys
-     * ({@code NarrowRange}), and for requests without an idempotency key they propose a {@code RangeEntry}.
+     * ({@code NarrowRange}), and for requests without an idempotency key they propose the keys by name.
      */
     KvResult deleteRange(KvCommand.DeleteRange range) throws IOException {
         long boundary = range.boundary() == 0 ? store.revision() : range.boundary();

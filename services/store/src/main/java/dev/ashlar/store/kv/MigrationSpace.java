@@ -3,6 +3,7 @@ package dev.ashlar.store.kv;
 import java.io.IOException;
 import java.util.Optional;
 
+import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 
@@ -26,7 +27,7 @@ public final class MigrationSpace {
         long neededBytes = hasMirror || shard.keyTable().exists() ? 0 : 2 * shard.fileBytes();
         return neededBytes == 0 || spareBytes >= neededBytes
                 ? Optional.empty()
-                : Optional.of("it needs twice the size of the shard as free disk space. Nothing was changed; grow the"
-                        + " volumes of all stores");
+                : Optional.of("it needs twice the size of the shard as " + ShardFormat.SPACE
+                        + ". Grow the volumes of all stores");
     }
 }

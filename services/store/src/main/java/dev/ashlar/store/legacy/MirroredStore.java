@@ -157,7 +157,7 @@ final class MirroredStore implements KeyStore {
     }
 
     /** Whether {@code /v1/kv} can have a value. */
-    static boolean fits(ByteString value) {
+    private static boolean fits(ByteString value) {
         return value.size() <= Limits.VALUE_BYTES_MAX;
     }
 }

@@ -15,19 +15,15 @@ import io.quarkus.runtime.StartupEvent;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.common.Limits;
-import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.common.disk.FreeSpace;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.Migration;
-import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
-import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.kv.KvView;
-import dev.ashlar.store.kv.MigrationQuota;
 import dev.ashlar.store.kv.MigrationSpace;
-import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.membership.ClusterMap;
+import dev.ashlar.store.membership.MigrationGate;
 import dev.ashlar.store.replica.ExpiryLoop;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
@@ -38,8 +34,8 @@ import dev.ashlar.store.replica.RoundResults;
  * proposes one bounded step at a time. The progress is a row of the shard, so the next leader continues where this one stopped.
  * A new shard has no keys, and needs one step.
  *
- * <p>Until the cluster is finalized, every replica reports whether it lacks the disk space or the quota, and the coordinators
- * then refuse to finalize. The leader checks its own space again before the first step.
+ * <p>Until the cluster is finalized, every replica reports whether it lacks the disk space, and the coordinators
+ * then wait. The leader checks its own space again before the first step.
  */
 @Singleton
 class MigrationLoop {
@@ -49,14 +45,16 @@ class MigrationLoop {
 
     private final Replicas replicas;
     private final ClusterMap map;
+    private final MigrationGate gate;
     private final Path dataDir;
     private final long freeBytesMin;
-    private final MigrationQuota quota = new MigrationQuota();
+
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("migration").factory());
 
     @Inject
-    MigrationLoop(Replicas replicas, ClusterMap map, StoreConfig config) {
+    MigrationLoop(Replicas replicas, ClusterMap map, StoreConfig config, MigrationGate gate) {
+        this.gate = gate;
         this.replicas = replicas;
         this.map = map;
         this.dataDir = Path.of(config.dataDir());
@@ -88,13 +86,12 @@ class MigrationLoop {
     }
 
     private void reportSpace() {
-        if (replicas.format() >= KeyTableStatus.FORMAT || map.shards() == 0) {
+        if (replicas.mayMigrate() || map.shards() == 0) {
             return;
         }
         for (Replica replica : replicas.all()) {
             try {
-                boolean isFull = map.shards() == 1 && quota.isReached(replica.kv());
-                (isFull ? Optional.of(ShardFormat.QUOTA_REACHED) : shortage(replica))
+                shortage(replica)
                         .ifPresentOrElse(why -> hold(replica, why), () -> replicas.holdMigration(replica.shard(), ""));
             } catch (IOException | RuntimeException failed) {
                 LOG.debugf(failed, "shard %d: the free space was not checked", replica.shard());
@@ -103,9 +100,9 @@ class MigrationLoop {
     }
 
     private boolean isDue(Replica replica) {
-        return replicas.format() >= KeyTableStatus.FORMAT
+        return (replicas.mayMigrate() || replica.kv().keyTable().exists())
                 && map.shards() > 0
-                && !replica.kv().keyTable().isComplete()
+                && !replica.isMigrated()
                 && ExpiryLoop.knowsItsTime(replica);
     }
 
@@ -113,7 +110,7 @@ class MigrationLoop {
     private boolean step(Replica replica) throws IOException {
         Migration.Builder step = Migration.newBuilder().setShared(map.shards() == 1);
         if (!replica.kv().keyTable().exists()) {
-            Optional<String> obstacle = obstacle(replica, step.getShared());
+            Optional<String> obstacle = obstacle(replica);
             if (obstacle.isPresent()) {
                 hold(replica, obstacle.get());
                 return false;
@@ -133,17 +130,15 @@ class MigrationLoop {
                 .build();
         replica.group().submit(new KeyspaceSubmission(command, result));
         boolean isApplied = result.allApplied(Limits.WRITE_TIMEOUT_MS);
-        if (replica.kv().keyTable().isComplete()) {
+        if (replica.isMigrated()) {
             LOG.infof("shard %d has data format 4", replica.shard());
         }
         return isApplied;
     }
 
     /** Why a migration, which cannot be undone, does not begin now. */
-    private Optional<String> obstacle(Replica replica, boolean isShared) throws IOException {
-        Optional<VisibleKeyspaces.Seen> shared =
-                replica.kv().keyspaces().get(Keyspaces.DEFAULT).filter(keyspace -> isShared);
-        if (shared.filter(VisibleKeyspaces.Seen::isBeingRestored).isPresent()) {
+    private Optional<String> obstacle(Replica replica) throws IOException {
+        if (gate.awaitsRestore(replica)) {
             return Optional.of(
                     "a backup is being restored; if that was interrupted, run `ashlar restore FILE --resume`");
         }

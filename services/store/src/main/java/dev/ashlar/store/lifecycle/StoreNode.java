@@ -137,8 +137,8 @@ public class StoreNode {
         ConfigCheck.check(config);
         access.check();
         directory = openDirectory();
-        // Requests are served as soon as the shard map is loaded, and some of them depend on the format.
-        replicas.finalizedAt(directory.format());
+        // Requests are served as soon as the shard map is loaded, and writes name the format.
+        replicas.raiseFormat(directory.format());
         RegisterRequest identity = new RegisterRequest(
                 config.name(),
                 directory.diskId(),
@@ -277,7 +277,7 @@ public class StoreNode {
                         access.certificates()
                                 .map(certificates -> new PeerSecurity(certificates::client, certificates::server))
                                 .orElse(PeerSecurity.NONE)
-                                .withProof(access::peerProof, proof -> access.acceptsPeer(proof, replicas.format()))
+                                .withProof(access::peerProof, access::acceptsPeer)
                                 .withSender(senders::own, senders::admits),
                         config.logReserve(),
                         config.fastFailover()),
@@ -292,13 +292,15 @@ public class StoreNode {
      */
     private void raiseFormat(int format) {
         DataDirectory open = directory;
-        if (open == null || format <= open.format()) {
+        if (open == null) {
             return;
         }
         try {
-            open.raiseFormat(format);
+            if (format > open.format()) {
+                open.raiseFormat(format);
+                LOG.infof("the data is of format %d from now on; older versions refuse this disk", format);
+            }
             replicas.finalizedAt(format);
-            LOG.infof("the data is of format %d from now on; older versions refuse this disk", format);
         } catch (IOException notNow) {
             LOG.warnf("cannot raise the data format, will retry: %s", notNow.getMessage());
         }

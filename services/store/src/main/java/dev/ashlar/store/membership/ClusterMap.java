@@ -17,8 +17,6 @@ import dev.ashlar.common.cluster.ReplicaInfo;
 import dev.ashlar.common.cluster.SeedState;
 import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreInfo;
-import dev.ashlar.common.error.ApiException;
-import dev.ashlar.common.error.ErrorCode;
 
 /**
  * Newest known shard map and addresses of the stores. A read costs one volatile read and may come from any thread; only
@@ -47,7 +45,7 @@ public class ClusterMap {
     private volatile boolean confirmed;
     private volatile SeedState seeding = SeedState.UNKNOWN;
     private volatile int replicasWanted;
-    private volatile int finalizedFormat;
+
     private volatile Runnable onUpdate = () -> {};
     private MapFile file;
     /** Fingerprint of the state in the file. */
@@ -95,19 +93,6 @@ public class ClusterMap {
     /** Whether a coordinator has responded to a heartbeat of this process. Until then the map is that of the disk. */
     public boolean confirmed() {
         return confirmed;
-    }
-
-    /**
-     * Throws {@code no_leader} unless a coordinator has said that the cluster is below a data format. To be called before a final
-     * refusal for the format of this store's disk: a new disk has the first format, also in a finalized cluster.
-     */
-    public void confirmBelowFormat(int format) {
-        if (!confirmed || finalizedFormat >= format) {
-            throw new ApiException(
-                    ErrorCode.NO_LEADER,
-                    "this store has not adopted the data format of the cluster yet. Nothing was changed; retry, or use another store",
-                    1_000);
-        }
     }
 
     /** Number of shards of the cluster; 0 while it is unknown. */
@@ -181,7 +166,7 @@ public class ClusterMap {
                 newMap ? response.shards() : old.map(),
                 stores,
                 addressesOf(coordinators, old.coordinators()));
-        finalizedFormat = response.format(); // before the map, which may make the store ready
+
         view = view(state);
         replicasWanted = response.replicasWanted();
         seeding = SeedState.of(response.seed());

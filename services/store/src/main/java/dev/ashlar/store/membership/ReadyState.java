@@ -21,11 +21,12 @@ import dev.ashlar.store.replica.Replicas;
  *
  * <ol>
  *   <li>A store becomes ready once per start of its process: when the map is known, and every replica that the map
- *       places here runs, has a leader and has caught up. Until then {@link #waitingFor} has the reasons, shard by
- *       shard. A store is also ready while its cluster waits for a restore.
+ *       places here runs, has a leader, has caught up and has passed the {@link MigrationGate}. Until then
+ *       {@link #waitingFor} has the reasons, shard by shard. A store is also ready while its cluster waits for a restore.
  *   <li>When no replica that is behind has made progress for {@link #STANDSTILL_MS}, the store becomes ready
  *       nevertheless, to serve its other shards: a shard that has lost its majority elects no leader however long the
- *       store waits. The coordinators record that in their journal.
+ *       store waits, and clients learn from a ready store what a migration waits for. The coordinators record that in
+ *       their journal.
  *   <li>From then on the store stays ready. A shard that loses its leader later affects all its stores alike, and a
  *       store that stopped answering for its other shards would only make matters worse.
  * </ol>
@@ -41,11 +42,13 @@ public class ReadyState {
     private final Membership membership;
     private final ClusterMap map;
     private final Replicas replicas;
+    private final MigrationGate gate;
     private final StallDetector progress = new StallDetector();
     private volatile boolean ready;
 
     @Inject
-    ReadyState(Membership membership, ClusterMap map, Replicas replicas) {
+    ReadyState(Membership membership, ClusterMap map, Replicas replicas, MigrationGate gate) {
+        this.gate = gate;
         this.membership = membership;
         this.map = map;
         this.replicas = replicas;
@@ -86,7 +89,7 @@ public class ReadyState {
                 .map(shard -> Optional.ofNullable(replicas.of(shard))
                         .map(replica -> new StallDetector.Position(
                                 shard,
-                                !replica.leaderNode().isEmpty(),
+                                !replica.leaderNode().isEmpty() && replica.isMigrated(),
                                 replica.lagEntries(),
                                 replica.group().status().appliedIndex(),
                                 replica.group().snapshotBytes()))
@@ -126,6 +129,8 @@ public class ReadyState {
             reasons.add("shard " + shard + ": no leader");
         } else if (replica.lagEntries() > StallDetector.LAG_ENTRIES_MAX) {
             reasons.add("shard " + shard + ": " + replica.lagEntries() + " entries behind");
+        } else if (!replica.isMigrated() && !gate.awaitsRestore(replica)) {
+            reasons.add(gate.progress(shard));
         }
     }
 }

@@ -24,6 +24,7 @@ final class StallDetector {
     /**
      * How far a replica has got that the map places here.
      *
+     * @param led whether the replica has a leader, and no migration to finish
      * @param appliedIndex index of the last applied entry; -1 when the replica does not run yet
      * @param snapshotBytes received bytes of the snapshot that the replica is being rebuilt from
      */

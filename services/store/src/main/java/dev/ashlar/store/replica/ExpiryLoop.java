@@ -16,6 +16,7 @@ import org.jboss.logging.Logger;
 
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
+import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvSubmission;
 import dev.ashlar.store.kv.row.KeyTableStatus;
@@ -82,8 +83,8 @@ public class ExpiryLoop {
      * Proposes what is due in a shard, and waits for the result. Returns whether more may be due and the shard accepts
      * it.
      */
-    private static boolean proposeDue(Replica replica) {
-        if (!knowsItsTime(replica)) {
+    private boolean proposeDue(Replica replica) {
+        if (!knowsItsTime(replica) || !replica.isMigrated()) {
             return false;
         }
         try {
@@ -91,7 +92,15 @@ public class ExpiryLoop {
             List<KvCommand> due = ExpiryProposals.of(replica.kv(), nowMs, PROPOSALS_MAX);
             RoundResults results = new RoundResults(due.size());
             for (KvCommand command : due) {
-                replica.group().submit(KvSubmission.of(command, nowMs, Optional.empty(), results));
+                replica.group()
+                        .submit(KvSubmission.of(
+                                command,
+                                replicas.format(),
+                                nowMs,
+                                Optional.empty(),
+                                Optional.empty(),
+                                KeyspaceRef.KEY_TABLE,
+                                results));
             }
             return results.allApplied() && due.size() == PROPOSALS_MAX;
         } catch (IOException | RuntimeException unreadable) {

@@ -20,11 +20,9 @@ import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
-import dev.ashlar.store.legacy.OldRevisions;
 
 /**
- * Proposals of the store that leads the keyspaces: the end of expired leases, the compactions of data format 3 that no
- * client asks for, and the cleaning after a compaction or the deletion of a keyspace. The log decides, so a late or repeated proposal does nothing. One thread.
+ * Proposals of the store that leads the keyspaces: the end of expired leases, and the cleaning after a compaction or the deletion of a keyspace. The log decides, so a late or repeated proposal does nothing. One thread.
  */
 final class KeyspaceRound {
     private static final Logger LOG = Logger.getLogger(KeyspaceRound.class);
@@ -43,7 +41,7 @@ final class KeyspaceRound {
     private final Replicas replicas;
     private final CleaningPace pace;
     private final Map<Integer, Look> looks = new HashMap<>();
-    private final OldRevisions old = new OldRevisions();
+
     /** The proposals of each keyspace that have no result yet. No keyspace waits for those of another. */
     private final Map<Integer, RoundResults> pending = new HashMap<>();
 
@@ -59,18 +57,19 @@ final class KeyspaceRound {
     /** Proposes what is due, and waits until one keyspace has its results. Returns whether more may be due. */
     boolean proposeDue() {
         Replica replica = replicas.of(Replicas.KEYSPACES);
-        if (replica == null || replicas.format() < KeyspaceSubmission.FORMAT || !ExpiryLoop.knowsItsTime(replica)) {
+        if (replica == null || !replica.kv().keyTable().exists() || !ExpiryLoop.knowsItsTime(replica)) {
             pending.clear();
             return false;
         }
         try {
             completions.drainPermits();
             pending.values().removeIf(RoundResults::isComplete);
-            due(replica).stream()
-                    .filter(command -> !pending.containsKey(command.getKeyspace()))
-                    .filter(command -> !command.hasCleaning() || admits(replica, command.getKeyspace()))
-                    .collect(Collectors.groupingBy(KeyspaceCommand.Builder::getKeyspace))
-                    .forEach((number, commands) -> propose(replica, number, commands));
+            (replica.isMigrated() ? due(replica) : dueWhileMigrating(replica))
+                    .stream()
+                            .filter(command -> !pending.containsKey(command.getKeyspace()))
+                            .filter(command -> !command.hasCleaning() || admits(replica, command.getKeyspace()))
+                            .collect(Collectors.groupingBy(KeyspaceCommand.Builder::getKeyspace))
+                            .forEach((number, commands) -> propose(replica, number, commands));
             return !pending.isEmpty() && completions.tryAcquire(RoundResults.WAIT_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
@@ -95,6 +94,17 @@ final class KeyspaceRound {
         }
     }
 
+    /** No lease expires during the migration, but a revocation that has begun must end: the migration waits for it. */
+    private static List<KeyspaceCommand.Builder> dueWhileMigrating(Replica replica) {
+        return replica.kv()
+                        .keyspaces()
+                        .get(Keyspaces.DEFAULT)
+                        .filter(Seen::isCleaning)
+                        .isPresent()
+                ? List.of(cleaning(Keyspaces.DEFAULT))
+                : List.of();
+    }
+
     private List<KeyspaceCommand.Builder> due(Replica replica) throws IOException {
         long nowMs = replica.nowMs();
         boolean whole = nowMs - wholeSearchMs >= WHOLE_SEARCH_MS;
@@ -114,10 +124,7 @@ final class KeyspaceRound {
                 looks.put(number, new Look(seen.get(), found.nextMs));
             }
         }
-        boolean isCleaning =
-                due.stream().anyMatch(command -> command.getKeyspace() == Keyspaces.DEFAULT && command.hasCleaning());
-        old.compaction(replica.kv(), isCleaning || pending.containsKey(Keyspaces.DEFAULT), nowMs)
-                .ifPresent(due::add);
+
         return due.isEmpty() && nowMs - replica.kv().timeMs() >= STAMP_MS ? stamp() : due;
     }
 

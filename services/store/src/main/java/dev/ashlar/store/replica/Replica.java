@@ -51,7 +51,12 @@ public record Replica(int shard, Member local, ReplicatedGroup group, KvReader k
      * would mostly wait in vain.
      */
     public boolean mayAnswerReads() {
-        return votes() && !stopped() && kv.damage().isEmpty();
+        return votes() && !stopped() && kv.damage().isEmpty() && isMigrated();
+    }
+
+    /** Whether all keys have data format 4. Until then the replica serves no client. */
+    public boolean isMigrated() {
+        return kv.keyTable().isComplete();
     }
 
     /**

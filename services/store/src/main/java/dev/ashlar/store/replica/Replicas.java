@@ -36,6 +36,7 @@ import dev.ashlar.raft.StateMachine;
 import dev.ashlar.raft.state.StateDamagedException;
 import dev.ashlar.raft.state.StateDiskFullException;
 import dev.ashlar.raft.state.StateIoException;
+import dev.ashlar.store.kv.row.KeyTableStatus;
 
 /**
  * Replicas of this process. {@link #of} may be called from any thread. Every method that starts, stops or deletes a
@@ -69,10 +70,11 @@ public class Replicas {
     private volatile RaftHost host;
     private volatile IntConsumer leaderListener = shard -> {};
     private volatile String nodeId = "";
-    /** Why the migration of a shard waits, as this store has found while it led the shard. */
+    /** Why the migration of a shard waits, as this store has found; absent before the first check. */
     private final Map<Integer, String> heldMigrations = new ConcurrentHashMap<>();
 
     private volatile int format = DataDirectory.FORMAT_AT_FIRST;
+    private volatile boolean mayMigrate;
     private volatile Optional<Seed> seed = Optional.empty();
     private ReplicaStorage storage;
     private Path dataDirectory;
@@ -108,19 +110,33 @@ public class Replicas {
         return nodeId;
     }
 
-    /** Data format at which the cluster is finalized, as far as this store knows. Writes follow its rules. */
+    /** Data format whose rules new writes follow: that of the cluster, and at least 4. */
     public int format() {
         return format;
     }
 
-    /** Sets the data format at which the cluster is finalized. Versions that cannot read it refuse the disk by then. */
+    /** Raises {@link #format} to that of the disk. */
+    public void raiseFormat(int dataFormat) {
+        format = Math.max(format, dataFormat);
+    }
+
+    /** Takes the cluster's data format from the coordinators. Versions that cannot read it refuse the disk by then. */
     public void finalizedAt(int dataFormat) {
-        format = dataFormat;
+        raiseFormat(dataFormat);
+        mayMigrate |= dataFormat >= KeyTableStatus.FORMAT;
+    }
+
+    /**
+     * Whether the coordinators have permitted the migration of old data. The format of the disk does not tell, since a
+     * new disk has format 4 in an old cluster too.
+     */
+    public boolean mayMigrate() {
+        return mayMigrate;
     }
 
     /** The data format of a replica's rows, and the progress of its migration. */
     public ShardFormat formatOf(Replica replica) {
-        return replica.kv().keyTable().format(format, heldMigrations.getOrDefault(replica.shard(), ""));
+        return replica.kv().keyTable().format(mayMigrate, Optional.ofNullable(heldMigrations.get(replica.shard())));
     }
 
     /** Records why the migration of a shard waits; empty when it does not. Returns whether the reason is new. */

@@ -16,14 +16,12 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.api.JsonText;
 import dev.ashlar.store.api.RouteSupport;
-import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.audit.AuditLog;
 import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.http.command.Commands;
 import dev.ashlar.store.http.command.Outcome;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
-import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.membership.ClusterMap;
 
 /**
@@ -39,15 +37,15 @@ import dev.ashlar.store.membership.ClusterMap;
 @Singleton
 public class RestoreStepsRoute {
     private final ClusterMap map;
-    private final StoreStart start;
+
     private final Commands commands;
     private final RouteSupport calls;
     private final AuditLog audit;
 
     @Inject
-    RestoreStepsRoute(ClusterMap map, StoreStart start, Commands commands, RouteSupport calls, AuditLog audit) {
+    RestoreStepsRoute(ClusterMap map, Commands commands, RouteSupport calls, AuditLog audit) {
         this.map = map;
-        this.start = start;
+
         this.commands = commands;
         this.calls = calls;
         this.audit = audit;
@@ -61,7 +59,7 @@ public class RestoreStepsRoute {
     private void raise(HttpServerRequest request) {
         QueryString query = QueryString.parse(request.query(), Set.of("above"));
         KvCommand.Raise raise = new KvCommand.Raise(query.number("above", 0, Limits.RAISED_REVISION_MAX, -1));
-        requireFormat(KvCommand.Raise.FORMAT, "revisions can be raised");
+
         Actor actor = audit.actor(request);
         submit(request, calls.shards(map), raise, _ -> {
             audit.event("restore_started", actor, "raise the revisions above " + raise.revision());
@@ -72,7 +70,7 @@ public class RestoreStepsRoute {
     private void close(HttpServerRequest request) {
         var unused = QueryString.parse(request.query(), Set.of());
         boolean isClosed = request.method().equals(HttpMethod.PUT);
-        requireFormat(KeyTableStatus.FORMAT, "keys can be closed and opened");
+
         Actor actor = audit.actor(request);
         KvCommand closing = new KvCommand.Closing(isClosed);
         int shards = calls.shards(map);
@@ -90,10 +88,6 @@ public class RestoreStepsRoute {
         // leaves all shards unchanged. Shard 0 also holds the keyspaces' keys, and refuses the command if, for example,
         // a migration from etcd is still writing to the default keyspace.
         submit(request, 1, closing, shards == 1 ? respond : _ -> submit(request, shards, closing, respond));
-    }
-
-    private void requireFormat(int format, String what) {
-        start.requireFormat(format, what + " when the cluster is finalized: `ashlar finalize`. Nothing was changed");
     }
 
     /**

@@ -20,6 +20,7 @@ import dev.ashlar.store.forward.Leaders;
 import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.kv.history.HistoryRows;
 import dev.ashlar.store.kv.row.KeyTableStatus;
+import dev.ashlar.store.membership.MigrationGate;
 import dev.ashlar.store.replica.LoginGate;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
@@ -44,13 +45,21 @@ public class RowSource {
     private final Forwarder forwarder;
     private final Vertx vertx;
     private final LoginGate logins;
+    private final MigrationGate gate;
     /** The shards whose keys were closed when another store was last asked for their rows, with the reason. */
     private final Map<Integer, ApiException> closedElsewhere = new ConcurrentHashMap<>();
 
     private Context context;
 
     @Inject
-    RowSource(Replicas replicas, Leaders leaders, Forwarder forwarder, Vertx vertx, LoginGate logins) {
+    RowSource(
+            Replicas replicas,
+            Leaders leaders,
+            Forwarder forwarder,
+            Vertx vertx,
+            LoginGate logins,
+            MigrationGate gate) {
+        this.gate = gate;
         this.logins = logins;
         this.replicas = replicas;
         this.leaders = leaders;
@@ -63,11 +72,14 @@ public class RowSource {
         return Optional.ofNullable(replicas.of(shard)).filter(this::isFresh);
     }
 
-    /** Why a restore or etcd's logins have closed the keys of a shard, by the source of the last {@link #read}. */
+    /** Why a migration, a restore or etcd's logins have closed the keys of a shard, by the source of the last {@link #read}. */
     Optional<ApiException> refusal(int shard) {
         Optional<Replica> local = local(shard);
         if (local.isEmpty()) {
             return Optional.ofNullable(closedElsewhere.get(shard));
+        }
+        if (!local.get().isMigrated()) {
+            return Optional.of(gate.refusal(shard));
         }
         if (local.get().kv().keyTable().isBeingRestored()) {
             return Optional.of(KeyTableStatus.closedError());

@@ -39,7 +39,6 @@ import dev.ashlar.store.kv.command.KvEnvelope;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.KvSubmission;
 import dev.ashlar.store.kv.command.Precondition;
-import dev.ashlar.store.kv.command.RangeEntry;
 import dev.ashlar.store.kv.command.RangeKeys;
 import dev.ashlar.store.kv.command.TxnOp;
 import dev.ashlar.store.kv.command.TxnResult;
@@ -207,7 +206,7 @@ class KeyspaceStoreTest {
         RangeKeys found = kv.shard.reader().keys(team).rangeKeys(new KvCommand.DeleteRange("", "", 0));
         apply(team, put("b", "2"));
 
-        kv.run(new RangeEntry(found, KeyTableStatus.FORMAT, kv.nowMs, team, KvCallback.NOBODY).parts());
+        kv.run(List.of(KvSubmission.ofKeys(found, KeyTableStatus.FORMAT, kv.nowMs, team, KvCallback.NOBODY)));
 
         assertThat(keys(team)).containsExactly("b");
     }

@@ -35,7 +35,6 @@ import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.kv.history.History;
 import dev.ashlar.store.kv.row.ContentTypes;
 import dev.ashlar.store.legacy.Formats1To3;
-import dev.ashlar.store.legacy.KeyDifferences;
 
 /** One shard on a disk of its own, driven as by the engine. */
 final class KvFixture implements AutoCloseable {

@@ -1,6 +1,7 @@
 package dev.ashlar.store.kv;
 
 import java.io.IOException;
+import java.util.Optional;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,7 +45,9 @@ class MigrationSpaceTest {
     /** The coordinators refuse to finalize while a replica reports anything here. */
     @Test
     void beforeFinalizeOnlyAnObstacleIsReported() {
-        assertThat(kv.shard.reader().keyTable().format(3, "")).isEqualTo(new ShardFormat(3, ""));
-        assertThat(kv.shard.reader().keyTable().format(3, "no space")).isEqualTo(new ShardFormat(3, "waits: no space"));
+        assertThat(kv.shard.reader().keyTable().format(false, Optional.of(""))).isEqualTo(new ShardFormat(3, ""));
+        assertThat(kv.shard.reader().keyTable().format(false, Optional.empty())).isEqualTo(ShardFormat.UNKNOWN);
+        assertThat(kv.shard.reader().keyTable().format(false, Optional.of("no space")))
+                .isEqualTo(new ShardFormat(3, "waits: no space"));
     }
 }

@@ -13,11 +13,8 @@ import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.HeartbeatResponse;
 import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.disk.DataDirectory;
-import dev.ashlar.common.error.ApiException;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class ClusterMapTest {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -26,18 +23,6 @@ class ClusterMapTest {
 
     @TempDir
     Path directory;
-
-    /** Regression: a starting store told clients to finalize a finalized cluster, and they did not retry. */
-    @Test
-    void onlyACoordinatorCanConfirmThatTheClusterIsNotFinalized() {
-        assertRetryable();
-
-        heartbeat(3);
-        assertThatCode(() -> map.confirmBelowFormat(4)).doesNotThrowAnyException();
-
-        heartbeat(4);
-        assertRetryable();
-    }
 
     @Test
     void aNameHasTheAddressOfTheDiskThatRegisteredLast() throws IOException {
@@ -94,16 +79,5 @@ class ClusterMapTest {
         map.update(
                 new HeartbeatResponse(false, 0, List.of(), stores, List.of(), 4, 0, coordinators, null, null, null, 0));
         map.save();
-    }
-
-    private void heartbeat(int format) {
-        map.update(new HeartbeatResponse(false, 0, List.of(), List.of(), List.of(), format, 0));
-    }
-
-    private void assertRetryable() {
-        assertThatThrownBy(() -> map.confirmBelowFormat(4))
-                .isInstanceOfSatisfying(
-                        ApiException.class,
-                        refused -> assertThat(refused.code().status()).isEqualTo(503));
     }
 }

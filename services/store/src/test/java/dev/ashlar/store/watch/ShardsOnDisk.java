@@ -42,7 +42,7 @@ final class ShardsOnDisk extends RowSource implements AutoCloseable {
     volatile boolean far;
 
     ShardsOnDisk(int count) throws IOException {
-        super(null, null, null, null, null);
+        super(null, null, null, null, null, null);
         for (int shard = 0; shard < count; shard++) {
             shards.add(
                     KvStateMachine.open(resources, new RowCache(), new Formats1To3(), root.resolve("state" + shard)));

@@ -18,6 +18,8 @@ public final class KeysProbe {
         MIGRATING,
         /** A single keyspace is being restored. */
         KEYSPACE_CLOSED,
+        /** The data is not of format 4 yet. The coordinators know that without a probe. */
+        OLD_FORMAT,
         UNKNOWN
     }
 

@@ -29,6 +29,9 @@ public record ClusterView(
      */
     public static final String CANNOT_COMMIT = " cannot commit writes";
 
+    /** Beginning of the line in {@link #problems} with the progress of the migration of old data, or its obstacle. */
+    public static final String MIGRATING = "closed for the migration to data format 4: ";
+
     /**
      * Beginning of the {@link #warnings} about logins that cannot work, such as an invalid line in the file
      * {@code access}. They fail {@code ashlar status --check}.

@@ -34,8 +34,8 @@ import java.util.stream.Stream;
  *   <li>The file {@code owner} repeats these two values, and names the process and cluster to which the directory
  *       belongs ({@link #belongsTo}, {@link #isPartOf}). It replaces a {@code disk} file that is empty or damaged.
  *       Older versions neither read nor write it.
- *   <li>A new directory begins with {@link #FORMAT_AT_FIRST}, which every version reads. The format is raised when the
- *       cluster is finalized; after that a rollback is impossible. A new cluster is finalized when it gets its shards.
+ *   <li>A new directory begins with {@link #FORMAT_AT_FIRST}. The format is raised when the cluster is finalized; after
+ *       that a rollback is impossible. A new cluster is finalized when it gets its shards.
  *   <li>Closes the directory and its files to other users ({@link PrivateFiles}). RocksDB chooses the modes of its later
  *       files, which only their directories protect.
  * </ol>
@@ -47,8 +47,8 @@ public final class DataDirectory implements AutoCloseable {
      */
     public static final int FORMAT = 4;
 
-    /** The format of a new directory. */
-    public static final int FORMAT_AT_FIRST = 1;
+    /** The format of a new directory and of a new cluster, and the oldest one that serves clients. */
+    public static final int FORMAT_AT_FIRST = 4;
 
     /** System property with which a test makes this build behave like a later version. */
     private static final String PRETENDED = "dev.ashlar.pretended-format";

@@ -150,7 +150,7 @@ class DataDirectoryTest {
         int newer = DataDirectory.FORMAT + 1;
         System.setProperty(property, "" + newer);
         try (DataDirectory next = DataDirectory.open(temp)) {
-            assertThat(next.format()).as("a version that may be rolled back").isEqualTo(1);
+            assertThat(next.format()).as("a version that may be rolled back").isEqualTo(4);
             next.raiseFormat(newer);
             next.raiseFormat(1);
             assertThat(next.format()).isEqualTo(newer);
@@ -174,6 +174,7 @@ class DataDirectoryTest {
 
     @Test
     void anEmptyIdentityIsRestoredFromTheOwnerFile() throws IOException {
+        Files.writeString(temp.resolve("disk"), "format=1\ndisk_id=00ff00ff00ff00ff\n");
         String diskId;
         try (DataDirectory directory = DataDirectory.open(temp)) {
             diskId = directory.diskId();

@@ -40,10 +40,8 @@ final class EntryDraft {
         bytes += next.command.priority() == Command.Priority.KEEP_ALIVE ? 0 : next.bytes;
         rows += next.work.rows();
         memoryBytes += next.work.memoryBytes();
-        for (Command part : next.command.parts()) {
-            encoded.add(part.bytes());
-            origins.add(part);
-        }
+        encoded.add(next.command.bytes());
+        origins.add(next.command);
     }
 
     boolean isEmpty() {

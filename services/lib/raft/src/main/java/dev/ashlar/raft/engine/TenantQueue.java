@@ -37,10 +37,7 @@ final class TenantQueue {
         boolean isMeasured;
 
         Queued(Command command, long nowNanos) {
-            int length = 0;
-            for (Command part : command.parts()) {
-                length += part.bytes().length;
-            }
+            int length = command.bytes().length;
             this.command = command;
             this.bytes = length;
             this.work = CommandCosts.Work.declaredBy(command);
@@ -147,10 +144,7 @@ final class TenantQueue {
     /** Corrects the charge by the measured apply time. */
     void completed(Queued queued) {
         inFlight--;
-        long nanos = 0;
-        for (Command part : queued.command.parts()) {
-            nanos += part.appliedNanos();
-        }
+        long nanos = queued.command.appliedNanos();
         unchargedNanos += Math.max(0, nanos - estimatedNanos(queued));
         if (isRange(queued)) {
             rangeNanos = Math.max(nanos, rangeNanos / 2);

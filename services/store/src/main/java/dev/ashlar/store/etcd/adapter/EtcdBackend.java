@@ -274,6 +274,9 @@ public final class EtcdBackend implements Backend {
         if (!local.hearsLeader()) {
             return Optional.of(EtcdError.NO_LEADER);
         }
+        if (local.replica().filter(replica -> !replica.isMigrated()).isPresent() && local.isSettled()) {
+            return Optional.of(EtcdError.JOINING);
+        }
         if (isBeingCopied()) {
             return Optional.of(EtcdError.COPYING);
         }

@@ -41,6 +41,7 @@ import dev.ashlar.store.etcd.local.ThisStore;
 import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.forward.LeaderClient;
 import dev.ashlar.store.forward.Result;
+import dev.ashlar.store.membership.MigrationGate;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
@@ -56,6 +57,7 @@ public class LeaderCalls {
     private final LocalExecutor work;
     private final LocalAdministration administration;
     private final ThisStore store;
+    private final MigrationGate gate;
     private final EtcdProtocol protocol;
 
     @Inject
@@ -64,7 +66,9 @@ public class LeaderCalls {
             LocalExecutor work,
             LocalAdministration administration,
             ThisStore store,
-            StoreConfig config) {
+            StoreConfig config,
+            MigrationGate gate) {
+        this.gate = gate;
         this.client = client;
         this.work = work;
         this.administration = administration;
@@ -206,10 +210,18 @@ public class LeaderCalls {
                 ? LeaderClient.NEVER_CANCELLED
                 : request.asker().isGone();
         return client.send(protocol, Replicas.KEYSPACES, request, isCancelled).compose(result -> switch (result) {
-            case Result.Served<Future<ByteString>> served -> served.value();
+            case Result.Served<Future<ByteString>> served -> served.value().recover(this::withProgress);
             case Result.Failed<Future<ByteString>>(Failure failure) ->
                 Future.failedFuture(failure.etcdError().exception());
         });
+    }
+
+    /** A leader sends only the name of its error, so this store adds the progress of the migration. */
+    private Future<ByteString> withProgress(Throwable failed) {
+        return Future.failedFuture(
+                failed instanceof EtcdException refused && refused.error() == EtcdError.JOINING
+                        ? EtcdError.JOINING.exception("It is " + gate.progress(Replicas.KEYSPACES))
+                        : failed);
     }
 
     private interface Parsed<T> {

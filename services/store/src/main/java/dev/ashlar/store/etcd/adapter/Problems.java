@@ -14,9 +14,7 @@ public final class Problems {
         EtcdError error = failed instanceof EtcdException refused ? refused.error() : EtcdError.UNREADABLE;
         String why = error.text().replaceFirst("^ashlar: ", "");
         return switch (error) {
-            case NOT_FINALIZED,
-                    NO_KEY_TABLE,
-                    HAS_KEYS,
+            case HAS_KEYS,
                     OTHER_RESTORE,
                     COPY_BEHIND,
                     COPY_DIFFERS,
@@ -25,9 +23,11 @@ public final class Problems {
                     TOO_MANY_KEYSPACES -> new ApiException(ErrorCode.CONFLICT, why);
             case NOT_A_REQUEST, BAD_KEYSPACE_NAME -> new ApiException(ErrorCode.INVALID_ARGUMENT, why);
             case USER_EMPTY -> KeyspaceRef.loginRequired();
-            case RESTORING, COPYING, JOINING, REVOKING -> KeyspaceRef.refusal(error);
+            case RESTORING, COPYING, REVOKING -> KeyspaceRef.refusal(error);
+            case JOINING ->
+                new ApiException(ErrorCode.NO_LEADER, failed.getMessage().replaceFirst("^ashlar: ", ""), 1_000);
             case NO_KEYSPACE -> new ApiException(ErrorCode.NOT_FOUND, why);
-            case NO_LEADER -> new ApiException(ErrorCode.NO_LEADER, why, 1_000);
+            case NO_LEADER, NOT_FINALIZED, NO_KEY_TABLE -> new ApiException(ErrorCode.NO_LEADER, why, 1_000);
             case NO_SPACE -> new ApiException(ErrorCode.DISK_FULL, why);
             case TOO_MANY_REQUESTS -> new ApiException(ErrorCode.TOO_MANY_REQUESTS, why, 1_000);
             case TIMEOUT -> new ApiException(ErrorCode.TIMEOUT, why + ". Send the same request again");

@@ -29,13 +29,10 @@ import dev.ashlar.etcd.server.FieldCount;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.store.api.Bodies;
 import dev.ashlar.store.api.RouteSupport;
-import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.etcd.adapter.EtcdBackends;
 import dev.ashlar.store.etcd.adapter.EtcdRoute;
 import dev.ashlar.store.etcd.adapter.LeaderCalls;
 import dev.ashlar.store.etcd.adapter.Problems;
-import dev.ashlar.store.kv.row.KeyTableStatus;
-import dev.ashlar.store.replica.Replicas;
 
 /**
  * {@code POST /v1/keyspaces/{name}/copy}: one step of {@code ashlar migrate}. The body is a {@link CopyStep}, and the response a
@@ -50,8 +47,7 @@ class CopyRoute {
     private final Bodies bodies;
     private final EtcdBackends backends;
     private final LeaderCalls leader;
-    private final Replicas replicas;
-    private final StoreStart start;
+
     private final RouteSupport calls;
     private final KeyspaceAudit audit;
     private final SetupCheck setup;
@@ -61,16 +57,13 @@ class CopyRoute {
             Bodies bodies,
             EtcdBackends backends,
             LeaderCalls leader,
-            Replicas replicas,
-            StoreStart start,
             RouteSupport calls,
             KeyspaceAudit audit,
             SetupCheck setup) {
         this.bodies = bodies;
         this.backends = backends;
         this.leader = leader;
-        this.replicas = replicas;
-        this.start = start;
+
         this.calls = calls;
         this.audit = audit;
         this.setup = setup;
@@ -111,11 +104,7 @@ class CopyRoute {
     }
 
     private Future<ByteString> execute(String keyspace, CopyStep step, Actor actor) {
-        if (replicas.format() < KeyTableStatus.FORMAT) {
-            start.confirmBelowFormat(KeyTableStatus.FORMAT);
-            // The leader may run an older release, which would take the step for the first part of a backup.
-            return Future.failedFuture(EtcdError.NO_KEY_TABLE.exception());
-        }
+
         Future<ByteString> status = backends.number(keyspace)
                 .compose(number -> step.getKind() == CopyStep.Kind.READ
                         ? leader.copied(number, step)

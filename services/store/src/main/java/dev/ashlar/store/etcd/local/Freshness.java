@@ -15,22 +15,23 @@ import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.raft.Scope;
 import dev.ashlar.store.forward.Deadlines;
 import dev.ashlar.store.forward.RequestDeadlines;
-import dev.ashlar.store.keyspace.KeyspaceSubmission;
+import dev.ashlar.store.membership.MigrationGate;
 import dev.ashlar.store.replica.Replica;
-import dev.ashlar.store.replica.Replicas;
 
-/** Read barriers of etcd's API: they complete when the local replica is recent enough for a request. On event loops. */
+/** Read barriers of etcd's API: they complete when the local replica is recent enough for a request, and fail while
+ * the {@link MigrationGate} closes it. On event loops. */
 @Singleton
 public class Freshness {
     private final Vertx vertx;
-    private final Replicas replicas;
+    private final MigrationGate gate;
+
     private final RequestDeadlines deadlines;
 
     @Inject
-    Freshness(Vertx vertx, Replicas replicas, RequestDeadlines deadlines) {
+    Freshness(Vertx vertx, RequestDeadlines deadlines, MigrationGate gate) {
+        this.gate = gate;
         this.deadlines = deadlines;
         this.vertx = vertx;
-        this.replicas = replicas;
     }
 
     /** Completes when the leader may admit a write. The log orders it, so it need not wait for the apply thread. */
@@ -41,7 +42,7 @@ public class Freshness {
 
     /** Completes when the replica may serve a read. */
     Future<Void> forRead(Replica replica, int number, Message request) {
-        if (!hasKeyspaces() || !RequestMapper.isSerializable(request)) {
+        if (!replica.isMigrated() || !RequestMapper.isSerializable(request)) {
             return confirmed(replica, number);
         }
         BooleanSupplier canServe = () -> !replica.stopped()
@@ -60,9 +61,24 @@ public class Freshness {
 
     /** Like {@link #confirmed(Replica)}, for one {@link Scope}, such as the number of a keyspace. */
     public Future<Void> confirmed(Replica replica, int scope) {
-        if (!hasKeyspaces()) {
-            return Future.failedFuture(EtcdError.NOT_FINALIZED.exception());
-        }
+        return replica.isMigrated()
+                ? barrier(replica, scope)
+                : barrier(replica, scope).compose(_ -> open(replica));
+    }
+
+    /** Like {@link #confirmed(Replica, int)}, for a request that may end a restore for which the migration waits. */
+    Future<Void> forRestore(Replica replica, int scope) {
+        return gate.awaitsRestore(replica) ? barrier(replica, scope) : confirmed(replica, scope);
+    }
+
+    private Future<Void> open(Replica replica) {
+        return replica.isMigrated()
+                ? Future.succeededFuture()
+                : Future.failedFuture((gate.opensSoon(replica) ? EtcdError.NO_LEADER : EtcdError.JOINING).exception());
+    }
+
+    /** The read barrier alone, which a closed replica passes too. */
+    Future<Void> barrier(Replica replica, int scope) {
         if (replica.group().leaseValid(scope)) {
             return Future.succeededFuture();
         }
@@ -95,9 +111,5 @@ public class Freshness {
         protected void expired() {
             failed();
         }
-    }
-
-    private boolean hasKeyspaces() {
-        return replicas.format() >= KeyspaceSubmission.FORMAT;
     }
 }

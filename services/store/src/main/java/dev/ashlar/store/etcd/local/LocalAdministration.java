@@ -21,6 +21,7 @@ import dev.ashlar.etcd.proto.KeyspaceReport;
 import dev.ashlar.etcd.proto.KeyspaceState;
 import dev.ashlar.etcd.proto.StatusResponse;
 import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.raft.Scope;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
 import dev.ashlar.store.replica.Replica;
@@ -57,13 +58,10 @@ public class LocalAdministration {
 
     /** Applies a command of a store, or of an administrator of the cluster, so that no login is needed. */
     public Future<ByteString> apply(Replica replica, KeyspaceCommand command) {
-        if (!command.hasCreation() && !command.hasDeletion() && !command.hasRestoration() && !command.hasJoining()) {
+        if (!command.hasCreation() && !command.hasDeletion() && !command.hasRestoration()) {
             return Future.failedFuture(EtcdError.NOT_A_REQUEST.exception());
         }
-        if (command.getRestoration().hasCopy() && !replica.kv().keyTable().exists()) {
-            // The rules of data format 3 would take the step for the first part of a backup.
-            return Future.failedFuture(EtcdError.NO_KEY_TABLE.exception());
-        }
+
         if (command.hasCreation() || command.hasDeletion()) {
             String name = command.hasCreation()
                     ? command.getCreation().getName()
@@ -74,8 +72,9 @@ public class LocalAdministration {
     }
 
     private Future<ByteString> submit(Replica replica, KeyspaceCommand command) {
-        return freshness
-                .confirmed(replica)
+        boolean mayBeOfRestore = command.hasCreation()
+                || (command.hasRestoration() && !command.getRestoration().hasCopy());
+        return (mayBeOfRestore ? freshness.forRestore(replica, Scope.ALL) : freshness.confirmed(replica))
                 .compose(leads -> {
                     KeyspaceCommand.Builder complete = command.toBuilder();
                     if (command.hasCreation()) {
@@ -122,7 +121,7 @@ public class LocalAdministration {
     /** The encoded {@link KeyCount} that follows a page. */
     public Future<ByteString> count(Replica replica, int number, KeyCount previous) {
         return freshness
-                .confirmed(replica, number)
+                .forRestore(replica, number)
                 .compose(leads -> reads.measure(
                         replica,
                         number,
@@ -138,7 +137,7 @@ public class LocalAdministration {
 
     /** An encoded {@link KeyspaceReport} of all keyspaces. */
     public Future<ByteString> report(Replica replica) {
-        return freshness.confirmed(replica).map(leads -> {
+        return freshness.barrier(replica, Scope.ALL).map(leads -> {
             VisibleKeyspaces keyspaces = replica.kv().keyspaces();
             KeyspaceReport.Builder report = KeyspaceReport.newBuilder()
                     .setRaftTerm(store.header(0).getRaftTerm())

@@ -15,7 +15,6 @@ import dev.ashlar.etcd.call.RequestMapper;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.mvcc.EtcdError;
-import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
@@ -38,22 +37,15 @@ public class LocalExecutor {
     private final Freshness freshness;
     private final LocalReads reads;
     private final LocalWrites writes;
-    private final KeysJoin join;
 
     @Inject
     LocalExecutor(
-            Replicas replicas,
-            Permissions permissions,
-            Freshness freshness,
-            LocalReads reads,
-            LocalWrites writes,
-            KeysJoin join) {
+            Replicas replicas, Permissions permissions, Freshness freshness, LocalReads reads, LocalWrites writes) {
         this.replicas = replicas;
         this.permissions = permissions;
         this.freshness = freshness;
         this.reads = reads;
         this.writes = writes;
-        this.join = join;
     }
 
     /** The local replica if this store leads the keyspaces. */
@@ -64,8 +56,7 @@ public class LocalExecutor {
     /** The local replica if it can answer a request although another store leads. */
     public Optional<Replica> reading(Message request) {
         return request instanceof RangeRequest || RequestMapper.isSerializable(request)
-                ? Optional.ofNullable(replicas.of(Replicas.KEYSPACES))
-                        .filter(replica -> replica.mayAnswerReads() && !join.isPending(replica))
+                ? Optional.ofNullable(replicas.of(Replicas.KEYSPACES)).filter(Replica::mayAnswerReads)
                 : Optional.empty();
     }
 
@@ -105,10 +96,7 @@ public class LocalExecutor {
 
     private Future<Void> permitted(Replica replica, int number, Message request, String login) {
         Seen keyspace = replica.kv().keyspaces().get(number).orElseThrow(EtcdError.NO_KEYSPACE::exception);
-        if (number == Keyspaces.DEFAULT && join.isPending(replica)) {
-            join.request();
-            throw EtcdError.JOINING.exception();
-        }
+
         if (permissions.areNeeded()) {
             return Future.succeededFuture(); // The store that was asked has checked the token.
         }

@@ -16,6 +16,7 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 
+import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.raft.Command;
 import dev.ashlar.store.config.StoreConfig;
@@ -147,7 +148,8 @@ public class CommandProtocol implements Protocol<CommandCall, KvResult> {
             if (code == ErrorCode.TOO_MANY_REQUESTS) {
                 return new Result.Failed<>(new Failure(Failure.Kind.OVERLOADED, detail));
             }
-            if (code == ErrorCode.NO_LEADER) {
+            // A migration lasts longer than a retry may wait, and its leader is the right one.
+            if (code == ErrorCode.NO_LEADER && !detail.contains(ClusterView.MIGRATING)) {
                 return new Result.Failed<>(new Failure(Failure.Kind.NO_LEADER, detail));
             }
         }

@@ -18,7 +18,6 @@ import dev.ashlar.store.kv.command.KvCallback;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.KvSubmission;
-import dev.ashlar.store.kv.command.RangeEntry;
 import dev.ashlar.store.kv.command.RangeKeys;
 import dev.ashlar.store.replica.Replica;
 
@@ -27,7 +26,7 @@ import dev.ashlar.store.replica.Replica;
  * wait while an entry is applied, so searches have no place there.
  *
  * <ol>
- *   <li>The deletion of a range: finds its keys, and has them deleted by name ({@link RangeEntry}). With an
+ *   <li>The deletion of a range: finds its keys, and has them deleted by name ({@link KvSubmission#ofKeys}). With an
  *       idempotency key the log gets a {@link KvCommand.DeleteRange}, since the shard remembers the answer to one
  *       command, and a leader of an earlier version must be able to give that answer again.
  *   <li>A transaction that changes nothing: reads the keys as they are at one moment, and writes nothing to the log.
@@ -107,7 +106,7 @@ public class LeaderLookups {
             } else if (found.keys().isEmpty()) {
                 told.applied(new KvResult.RangeDeleted(0, found.boundary(), found.lastKey()));
             } else {
-                replica.group().submit(new RangeEntry(found, format, replica.nowMs(), keyspace, told));
+                replica.group().submit(KvSubmission.ofKeys(found, format, replica.nowMs(), keyspace, told));
             }
         });
     }

@@ -18,7 +18,6 @@ import io.vertx.core.Vertx;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
-import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
@@ -33,10 +32,12 @@ import dev.ashlar.store.kv.command.KvCallback;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.KvSubmission;
+import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.kv.command.TxnOp;
 import dev.ashlar.store.kv.command.TxnResult;
 import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.kv.row.KeyTableStatus;
+import dev.ashlar.store.membership.MigrationGate;
 import dev.ashlar.store.replica.LoginGate;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
@@ -53,6 +54,7 @@ public class LocalCommands {
     private final LeaderLookups lookups;
     private final Budget budget;
     private final LoginGate logins;
+    private final MigrationGate gate;
 
     @Inject
     LocalCommands(
@@ -61,7 +63,9 @@ public class LocalCommands {
             RequestDeadlines deadlines,
             LeaderLookups lookups,
             StoreMemory memory,
-            LoginGate logins) {
+            LoginGate logins,
+            MigrationGate gate) {
+        this.gate = gate;
         this.logins = logins;
         this.budget = memory.budget();
         this.vertx = vertx;
@@ -77,7 +81,7 @@ public class LocalCommands {
      */
     public Optional<Future<List<GroupResult>>> execute(int shard, List<CommandCall> calls) {
         Replica replica = replicas.of(shard);
-        if (replica == null || !replica.leads()) {
+        if (replica == null || !replica.leads() || gate.opensSoon(replica)) {
             return Optional.empty();
         }
         Collector collector = new Collector(vertx.getOrCreateContext(), calls.size());
@@ -95,12 +99,7 @@ public class LocalCommands {
     }
 
     private void submit(Replica replica, CommandCall call, KvCallback told, Collector collector) {
-        if (!call.keyspace().isKeyTable() && replicas.format() < KeyTableStatus.FORMAT) {
-            // A replica of an older version would skip the entry.
-            throw new ApiException(
-                    ErrorCode.NO_LEADER,
-                    "the leader does not know yet that the cluster is finalized. Nothing was changed");
-        }
+        gate.check(replica, isOfRestore(call.command()));
         // A restore may repeat its last steps. Closing the keys is refused, since it would let a restore's requests
         // pass.
         boolean endsRestore = call.command() instanceof KvCommand.Raise
@@ -129,6 +128,12 @@ public class LocalCommands {
                             call.keyspace(),
                             told)));
         }
+    }
+
+    private static boolean isOfRestore(KvCommand command) {
+        return command instanceof KvCommand.Raise
+                || command instanceof KvCommand.Closing
+                || (command instanceof KvCommand.Put put && put.precondition() instanceof Precondition.Restored);
     }
 
     /** A command cannot wait once it is in the log, so its result is estimated from the present values of the keys it reads. */

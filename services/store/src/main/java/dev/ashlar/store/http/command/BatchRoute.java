@@ -36,8 +36,6 @@ import dev.ashlar.store.http.KeyScope;
 import dev.ashlar.store.http.KeyScopes;
 import dev.ashlar.store.kv.command.FencingToken;
 import dev.ashlar.store.kv.command.Precondition;
-import dev.ashlar.store.kv.row.KeyTableStatus;
-import dev.ashlar.store.replica.Replicas;
 
 /**
  * {@code POST /v1/batch}, in two formats.
@@ -61,7 +59,7 @@ public class BatchRoute {
     private static final int LINE_BYTES_MAX = Limits.VALUE_BYTES_MAX / 3 * 4 + 6 * Limits.KEY_BYTES_MAX + 2_048;
 
     private final KeyScopes scopes;
-    private final Replicas replicas;
+
     private final Commands commands;
     private final Bodies bodies;
     private final RouteSupport calls;
@@ -71,14 +69,13 @@ public class BatchRoute {
     @Inject
     BatchRoute(
             KeyScopes scopes,
-            Replicas replicas,
             Commands commands,
             Bodies bodies,
             RouteSupport calls,
             AccessRoute access,
             ValueLimit valueLimit) {
         this.scopes = scopes;
-        this.replicas = replicas;
+
         this.commands = commands;
         this.bodies = bodies;
         this.calls = calls;
@@ -121,8 +118,7 @@ public class BatchRoute {
         if (!document.has("items")) {
             throw document.refusal("it has no 'items'");
         }
-        boolean restores =
-                QueryString.findFlag(request.query(), "restore") && replicas.format() >= KeyTableStatus.FORMAT;
+        boolean restores = QueryString.findFlag(request.query(), "restore");
         Precondition absent = restores ? Precondition.RESTORED : Precondition.ABSENT;
         List<CommandCall> items = new ArrayList<>();
         for (JsonFields item : document.objects("items", Limits.BATCH_ITEMS_MAX, BatchItem.FIELDS)) {

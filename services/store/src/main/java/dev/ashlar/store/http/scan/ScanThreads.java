@@ -15,6 +15,7 @@ import dev.ashlar.store.keyspace.FairExecutor;
 import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.kv.scan.ScanPage;
 import dev.ashlar.store.kv.scan.ScanRequest;
+import dev.ashlar.store.membership.MigrationGate;
 import dev.ashlar.store.replica.LoginGate;
 import dev.ashlar.store.replica.Replica;
 
@@ -28,9 +29,11 @@ public class ScanThreads {
 
     private final FairExecutor threads;
     private final LoginGate logins;
+    private final MigrationGate gate;
 
     @Inject
-    ScanThreads(Vertx vertx, LoginGate logins) {
+    ScanThreads(Vertx vertx, LoginGate logins, MigrationGate gate) {
+        this.gate = gate;
         this.threads = new FairExecutor(vertx, "scan-", THREADS);
         this.logins = logins;
     }
@@ -57,6 +60,7 @@ public class ScanThreads {
     private CompletableFuture<ScanPage> read(Replica replica, KeyspaceRef keyspace, ScanRequest request, int bytesMax) {
         return run(keyspace, () -> {
             try {
+                gate.check(replica);
                 logins.check(replica, keyspace);
                 return replica.kv().keys(keyspace).scan(request, bytesMax);
             } catch (IOException unreadable) {

@@ -16,6 +16,7 @@ import io.vertx.core.http.HttpMethod;
 
 import dev.ashlar.access.load.MemoryWait;
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.api.Headers;
@@ -234,6 +235,11 @@ public class ShardPages {
                     && response.body().toString().contains("\"code\":\"" + closed.code() + "\"")) {
                 throw new ApiException(closed, response.body().toJsonObject().getString("detail"));
             }
+        }
+        if (response.status() == ErrorCode.NO_LEADER.status()
+                && response.body().toString().contains(ClusterView.MIGRATING)) {
+            throw new ApiException(
+                    ErrorCode.NO_LEADER, response.body().toJsonObject().getString("detail"), 1_000);
         }
         if (response.status() != 200) {
             throw LeaderWait.noLeader(shard, "leadership is moving");

@@ -22,6 +22,7 @@ import dev.ashlar.common.memory.Resource;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.kv.command.KeyspaceRef;
+import dev.ashlar.store.membership.MigrationGate;
 import dev.ashlar.store.replica.LoginGate;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
@@ -40,9 +41,11 @@ public class ShardHistoryRoute {
     private final Replicas replicas;
     private final RouteSupport calls;
     private final LoginGate logins;
+    private final MigrationGate gate;
 
     @Inject
-    ShardHistoryRoute(Vertx vertx, Replicas replicas, RouteSupport calls, LoginGate logins) {
+    ShardHistoryRoute(Vertx vertx, Replicas replicas, RouteSupport calls, LoginGate logins, MigrationGate gate) {
+        this.gate = gate;
         this.logins = logins;
         this.vertx = vertx;
         this.replicas = replicas;
@@ -70,6 +73,7 @@ public class ShardHistoryRoute {
         if (replica == null) {
             throw new ApiException(ErrorCode.NO_LEADER, "there is no replica of shard " + shard + " here", 1_000);
         }
+        gate.check(replica);
         long revision = Long.parseLong(after);
         // Reserve more memory than the request's "bytes" limit for the response: a single record of key changes may
         // exceed the limit, and the records are in memory twice, as objects and as the encoded response.

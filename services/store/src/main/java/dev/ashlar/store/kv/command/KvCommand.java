@@ -181,11 +181,9 @@ public sealed interface KvCommand {
 
     /**
      * Raises the revision of a restored shard to that of its backup, so that entity tags and fencing tokens do not come
-     * again. It forgets the history, and is refused for a shard with more than a short one. Needs data format
-     * {@value #FORMAT}.
+     * again. It forgets the history, and is refused for a shard with more than a short one. Since data format 3.
      */
     record Raise(long revision) implements KvCommand {
-        public static final int FORMAT = 3;
 
         public Raise {
             if (revision < 0 || revision > Limits.RAISED_REVISION_MAX) {

@@ -77,6 +77,38 @@ public final class KvSubmission implements Command {
         return new KvSubmission(envelope.in(keyspace), callback);
     }
 
+    /**
+     * Creates a submission of a part of a range deletion: the keys that the leader has found, in one command, so that
+     * readers see all of the deletions or none. A key that was written after the search has another revision and stays.
+     *
+     * @param callback gets {@link KvResult.RangeDeleted}, with the place where the next part begins
+     */
+    public static KvSubmission ofKeys(
+            RangeKeys found, int format, long nowMs, KeyspaceRef keyspace, KvCallback callback) {
+        KvCallback withPlace = new KvCallback() {
+            @Override
+            public void applied(KvResult result) {
+                callback.applied(
+                        result instanceof KvResult.RangeDeleted part
+                                ? new KvResult.RangeDeleted(part.deleted(), found.boundary(), found.lastKey())
+                                : result);
+            }
+
+            @Override
+            public void failed(Failure why) {
+                callback.failed(why);
+            }
+        };
+        return of(
+                new KvCommand.DeleteKeys(found.keys()),
+                format,
+                nowMs,
+                Optional.empty(),
+                Optional.empty(),
+                keyspace,
+                withPlace);
+    }
+
     /** Returns the submitted command. */
     public KvCommand command() {
         return envelope.command();

@@ -27,10 +27,10 @@ public record KeyTableStatus(Optional<KeyTableRow> row, long nextCleaningMs, boo
     /**
      * The status for operators.
      *
-     * @param finalized data format of the cluster
-     * @param obstacle why the migration has not begun; empty when nothing is known
+     * @param mayMigrate whether the cluster is finalized at format 4
+     * @param obstacle why the migration cannot begin, which is an empty text if it can; absent before the first check
      */
-    public ShardFormat format(int finalized, String obstacle) {
+    public ShardFormat format(boolean mayMigrate, Optional<String> obstacle) {
         if (isComplete()) {
             return new ShardFormat(FORMAT, "");
         }
@@ -38,9 +38,14 @@ public record KeyTableStatus(Optional<KeyTableRow> row, long nextCleaningMs, boo
             return new ShardFormat(
                     FORMAT - 1, row.get().getKeysMoved() + " of " + row.get().getKeysTotal() + " keys moved");
         }
-        String withoutObstacle = finalized < FORMAT ? "" : "about to begin";
+        if (!mayMigrate && obstacle.isEmpty()) {
+            return ShardFormat.UNKNOWN;
+        }
         return new ShardFormat(
-                Math.min(finalized, FORMAT - 1), obstacle.isEmpty() ? withoutObstacle : "waits: " + obstacle);
+                FORMAT - 1,
+                obstacle.filter(why -> !why.isEmpty())
+                        .map(why -> "waits: " + why)
+                        .orElse(mayMigrate ? "about to begin" : ""));
     }
 
     /** Whether a restore or a migration from etcd has closed the keys to clients. */

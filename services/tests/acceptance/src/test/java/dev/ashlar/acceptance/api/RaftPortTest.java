@@ -37,8 +37,7 @@ class RaftPortTest {
         Secrets secrets = Secrets.make(directory);
         try (LocalCluster cluster = LocalCluster.start("raft-port", new ClusterSize(3, 1, 1), secrets.withTokens())) {
             for (ServerProcess process : cluster.processes()) {
-                cluster.await(
-                        "the cluster to be finalized", () -> answer(process).contains(REFUSED));
+                assertThat(answer(process)).contains(REFUSED);
 
                 assertThat(answer(process, proof(secrets.tokens().get("root")))).contains(REFUSED);
                 assertThat(answer(process, "no hash")).contains(REFUSED);

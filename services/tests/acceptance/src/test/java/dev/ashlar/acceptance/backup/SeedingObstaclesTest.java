@@ -13,12 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import dev.ashlar.acceptance.backup.AshlarCli.Ran;
 import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
 import dev.ashlar.acceptance.cluster.Settings;
-import dev.ashlar.common.cluster.ClusterView;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -129,7 +127,7 @@ class SeedingObstaclesTest {
 
     /** Regression: the cluster took the seed and formed with data format 1, in which it could not open its keys. */
     @Test
-    void aCoordinatorThatWasNeverHeardDelaysTheSeeding() {
+    void aCoordinatorThatWasNeverHeardDoesNotDelayTheSeeding() {
         Settings settings = (process, environment) -> {
             Settings.ETCD.apply(process, environment);
             environment.put("ASHLAR_AWAIT_RESTORE", "true");
@@ -141,21 +139,10 @@ class SeedingObstaclesTest {
             coordinators.forEach(target.cluster()::awaitReady);
             coordinators.forEach(ServerProcess::kill);
             Stream.of(coordinators.get(0), coordinators.get(1), target.store()).forEach(ServerProcess::start);
-            target.cluster().await("the status to name the coordinator", () -> target.view()
-                    .map(ClusterView::problems)
-                    .toString()
-                    .matches(".*waiting for all coordinators.*coordinator-2.*"));
-            target.cluster().await("the store to know", () -> target.cluster()
-                    .view(target.store())
-                    .toString()
-                    .contains("waiting for all coordinators"));
+            target.cluster().await("the cluster to wait", () -> CheckpointCluster.seedState(target.store())
+                    .equals("waiting"));
 
-            assertThat(target.ashlar("restore", checkpoint, "--timeout", "2s").ends(3))
-                    .contains("waiting for all coordinators", "nothing was changed");
-            CompletableFuture<Ran> restore = AshlarCli.inBackground(() -> target.ashlar("restore", checkpoint));
-            coordinators.get(2).start();
-
-            assertThat(restore.join().ends(0)).contains("seeding the cluster");
+            assertThat(target.ashlar("restore", checkpoint).ends(0)).contains("seeding the cluster");
             target.apis().http().send("GET", "/v1/kv/config/mode", "").is(200);
         }
     }

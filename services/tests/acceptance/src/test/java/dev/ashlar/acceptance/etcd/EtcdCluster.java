@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
@@ -36,8 +35,6 @@ final class EtcdCluster implements AutoCloseable {
         }
     };
 
-    private static final String JVM_OPTIONS = "JAVA_TOOL_OPTIONS";
-    private static final int FORMAT_BEFORE = 2;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final LocalCluster cluster;
@@ -50,7 +47,6 @@ final class EtcdCluster implements AutoCloseable {
             .build();
 
     private final Map<String, Cable> cables = new HashMap<>();
-    private Optional<ServerProcess> upgraded = Optional.empty();
 
     /** A client of a running cluster. Closing it ends the cluster. */
     EtcdCluster(LocalCluster cluster) {
@@ -80,43 +76,6 @@ final class EtcdCluster implements AutoCloseable {
     /** What leads to a store of a cluster with cables. */
     Cable cable(ServerProcess store) {
         return cables.get(store.name());
-    }
-
-    /** Starts a cluster that an older version seems to have made, with one coordinator. */
-    static EtcdCluster startOlder(String name, int stores) {
-        return startOlder(name, stores, FORMAT_BEFORE);
-    }
-
-    static EtcdCluster startOlder(String name, int stores, int format) {
-        return new EtcdCluster(LocalCluster.start(name, new ClusterSize(stores, 1, 1), older(format)));
-    }
-
-    /** Upgrades the coordinator of such a cluster. */
-    void upgrade() {
-        ServerProcess older = cluster.coordinators().getFirst();
-        older.terminateNow();
-        ServerProcess next = older.with(Map.of(JVM_OPTIONS, ""));
-        upgraded = Optional.of(next);
-        next.start();
-        cluster.awaitReady(next);
-    }
-
-    /** Has the coordinators behave like a version with this newest data format. JVMs alone. */
-    private static Settings older(int format) {
-        return new Settings() {
-            @Override
-            public void apply(String name, Map<String, String> environment) {
-                SETTINGS.apply(name, environment);
-                if (name.startsWith("coordinator-")) {
-                    environment.put(JVM_OPTIONS, "-Ddev.ashlar.pretended-format=" + format);
-                }
-            }
-
-            @Override
-            public Start start() {
-                return Start.ALWAYS_JVM;
-            }
-        };
     }
 
     /** Starts three stores of which only the last has the port, as at the beginning of a rollout. */
@@ -261,7 +220,7 @@ final class EtcdCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        upgraded.ifPresent(ServerProcess::kill);
+
         cluster.close();
         cables.values().forEach(Cable::close);
     }

@@ -31,8 +31,8 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Data of release 0.1.0, in one shard, is migrated under load while the leader and a follower are killed. Afterwards
- * every key is as it was, the recorded histories are linearizable, and the checksums of the replicas agree.
+ * Data of release 0.1.0, in one shard, migrates by itself while clients retry, and the leader and a follower are
+ * killed. Afterwards every key is as it was, the recorded histories are linearizable, and the checksums agree.
  * The 60,000 keys take about 120 steps, so that the kills fall into the migration.
  */
 @Tag("release")
@@ -54,24 +54,26 @@ class MigrationUnderFaultsTest {
         try (LocalCluster cluster = LocalCluster.open(
                 "migration-" + hasEtcd, archive.size(), archive.data(), ports::of, settings(hasEtcd))) {
             Http store = http(cluster.stores().getFirst());
-            Http coordinator = http(cluster.coordinators().getFirst());
-            cluster.processes().forEach(cluster::awaitReady);
             cluster.awaitLeaders();
 
             List<String> urls =
                     cluster.stores().stream().map(each -> each.ports().url()).toList();
             List<String> keys = List.of("a/1", "a/2", "z/1", "z/2");
-            try (EtcdLoad etcd = hasEtcd ? new EtcdLoad(cluster, "", 50) : null;
-                    Workload _ = new Workload(urls, history, new AtomicLong(), keys, 2, SEED)) {
+            try (Workload _ = new Workload(urls, history, new AtomicLong(), keys, 2, SEED)) {
                 ServerProcess leader = cluster.leaderOf("data/0");
                 ServerProcess follower =
                         cluster.stores().get(leader == cluster.stores().getFirst() ? 1 : 0);
-                eventually("finalize", () -> coordinator.post("/v1/finalize", ""));
+
                 killDuringMigration(cluster, follower);
                 killDuringMigration(cluster, leader);
                 awaitEnd(cluster);
+                cluster.processes().forEach(cluster::awaitReady);
+                cluster.await("a write", () -> history.all().stream().anyMatch(call -> call.writtenRevision() > 0));
                 if (hasEtcd) {
-                    etcd.stopAndCheck();
+                    try (EtcdLoad etcd = new EtcdLoad(cluster, "", 50)) {
+                        etcd.awaitWrites(20);
+                        etcd.stopAndCheck();
+                    }
                 }
             }
 

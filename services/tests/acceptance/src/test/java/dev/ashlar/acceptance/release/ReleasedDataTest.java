@@ -48,7 +48,7 @@ class ReleasedDataTest {
     Path directory;
 
     private Http store;
-    private Http coordinator;
+
     private int etcdPort;
 
     static List<String> dataDirectories() throws IOException {
@@ -88,7 +88,7 @@ class ReleasedDataTest {
         Path output = directory.resolve("output");
         int offset = archive.portOffset();
         store = new Http("http://127.0.0.1:" + (8_080 + offset), "");
-        coordinator = new Http("http://127.0.0.1:" + (8_180 + offset), "");
+
         etcdPort = 2_379 + offset;
 
         ClusterSize size = archive.size();
@@ -108,12 +108,8 @@ class ReleasedDataTest {
             }
 
             Unavailable.retry("the keys", new StoredKeys(store, expected)::checkOpened);
-            if (expected.has("keyspaces")) {
-                Unavailable.retry("the keyspaces", () -> StoredKeyspace.checkAll(store, etcdPort, expected));
-            } else {
-                assertThat(ETCD.call(etcdPort, "kv/put", KEY).toString()).contains("ashlar finalize");
-            }
-            checkMigration(expected);
+            Unavailable.retry("the keyspaces", () -> StoredKeyspace.checkAll(store, etcdPort, expected));
+            checkServesNewestFormat();
         } finally {
             cluster.destroy();
             if (!cluster.waitFor(LocalCluster.WAIT_MAX)) {
@@ -163,21 +159,12 @@ class ReleasedDataTest {
         assertThat(AshlarCli.run(store.url(), command.toArray()).ends(0)).doesNotContain("unverified");
     }
 
-    private void checkMigration(JsonNode expected) {
-        eventually("finalize", () -> coordinator.post("/v1/finalize", ""));
-
-        await("the end of the migration")
-                .atMost(START_MAX)
-                .ignoreExceptionsInstanceOf(Unavailable.class)
-                .until(() -> {
-                    new StoredKeys(store, expected).checkOpened();
-                    JsonNode shards = coordinator.get("/v1/cluster").path("shards");
-                    return !shards.isEmpty()
-                            && shards.valueStream()
-                                    .allMatch(shard -> shard.at("/data/format").asInt() == DataDirectory.FORMAT);
-                });
-        Unavailable.retry("the keys in the new format", new StoredKeys(store, expected)::checkOpened);
-        Unavailable.retry("the keyspaces in the new format", () -> StoredKeyspace.checkAll(store, etcdPort, expected));
+    /** The keys were served already, which no replica does in an older format. */
+    private void checkServesNewestFormat() {
+        eventually("the format of the shards", () -> assertThat(
+                        store.get("/v1/cluster").path("shards"))
+                .isNotEmpty()
+                .allMatch(shard -> shard.at("/data/format").asInt() == DataDirectory.FORMAT));
         eventually("a put", () -> assertThat(ETCD.call(etcdPort, "kv/put", KEY).toString())
                 .contains("revision"));
         eventually("a new keyspace", () -> assertThat(

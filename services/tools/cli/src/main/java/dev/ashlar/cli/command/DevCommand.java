@@ -106,7 +106,7 @@ public final class DevCommand implements Command {
             }
             DevOptions options = etcd
                     ? options()
-                    : DefaultEtcd.add(options(), fresh, root.terminal().out());
+                    : DefaultEtcd.add(options(), root.terminal().out());
             new DevCluster(options, directory, root.terminal().out()).run(programs, fresh);
             return ExitCode.OK.number();
         } catch (IOException e) {

@@ -6,13 +6,10 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,9 +20,9 @@ class DefaultEtcdTest {
     Path data;
 
     /** Whether a run serves etcd's API, with this port as its first one. */
-    private boolean serves(int port, boolean fresh) throws IOException {
+    private boolean serves(int port) {
         DevOptions options = new DevOptions(1, 1, 1, data, new PortPlan(port - 2_379), false);
-        return DefaultEtcd.add(options, fresh, new PrintStream(printed, true, StandardCharsets.UTF_8))
+        return DefaultEtcd.add(options, new PrintStream(printed, true, StandardCharsets.UTF_8))
                 .etcd();
     }
 
@@ -49,22 +46,14 @@ class DefaultEtcdTest {
     @Test
     void aTakenPortLeavesTheApiOffAndIsNamed() throws IOException {
         try (ServerSocket other = listen()) {
-            assertThat(serves(other.getLocalPort(), false)).isFalse();
+            assertThat(serves(other.getLocalPort())).isFalse();
             assertThat(printed.toString(StandardCharsets.UTF_8)).contains("port " + other.getLocalPort() + " is taken");
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"0, false, true", "4, false, true", "3, false, false", "1, false, false", "3, true, true"})
-    void onlyNewDataAndDataOfFormat4HaveTheApi(int format, boolean fresh, boolean expected) throws IOException {
-        if (format > 0) {
-            Files.writeString(
-                    Files.createDirectory(data.resolve("coordinator-0")).resolve("disk"),
-                    "format=" + format + "\ndisk_id=0123456789abcdef\n");
-        }
-
-        assertThat(serves(freePort(), fresh)).isEqualTo(expected);
-        assertThat(printed.toString(StandardCharsets.UTF_8).contains("ashlar finalize"))
-                .isEqualTo(!expected);
+    @Test
+    void aFreePortTurnsTheApiOn() throws IOException {
+        assertThat(serves(freePort())).isTrue();
+        assertThat(printed.size()).isZero();
     }
 }

@@ -1,4 +1,4 @@
-package dev.ashlar.store.legacy;
+package dev.ashlar.store.kv;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -10,16 +10,17 @@ import java.util.Optional;
 
 import com.google.protobuf.ByteString;
 
+import dev.ashlar.common.Limits;
 import dev.ashlar.etcd.proto.KeyValue;
-import dev.ashlar.store.kv.KvView;
 import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.kv.row.Keys;
 
 /**
- * Search for keys in which {@code /v1/kv} and the keyspace {@code default} differ, on a view of both. Keys that
+ * The search with which releases of data format 3 joined the APIs, for tests that write their logs. It finds keys in
+ * which {@code /v1/kv} and the keyspace {@code default} differ, on a view of both. Keys that
  * {@code /v1/kv} cannot have make no difference. Only one platform thread at a time may use it.
  */
-public final class KeyDifferences {
+final class KeyDifferences {
     private static final int KEYS_MAX = 256;
     /** Limit for the values of the named keys, which are read when the log is applied. */
     private static final long BYTES_MAX = 1 << 20;
@@ -32,12 +33,12 @@ public final class KeyDifferences {
     private boolean allItems;
     private boolean allOthers;
 
-    public KeyDifferences(KvView view) {
+    KeyDifferences(KvView view) {
         this.view = view;
     }
 
     /** The next keys that differ; empty at the end. */
-    public List<ByteString> next() throws IOException {
+    List<ByteString> next() throws IOException {
         List<ByteString> found = new ArrayList<>();
         long bytes = 0;
         while (found.size() < KEYS_MAX && bytes < BYTES_MAX && read()) {
@@ -84,7 +85,8 @@ public final class KeyDifferences {
     private static boolean differ(Optional<Item> item, Optional<KeyValue> other) {
         if (item.isEmpty()) {
             KeyValue alone = other.orElseThrow();
-            return !Keys.nameOf(alone.getKey().toByteArray()).isEmpty() && MirroredStore.fits(alone.getValue());
+            return !Keys.nameOf(alone.getKey().toByteArray()).isEmpty()
+                    && alone.getValue().size() <= Limits.VALUE_BYTES_MAX;
         }
         return other.isEmpty()
                 || !Arrays.equals(

@@ -15,15 +15,15 @@ import dev.ashlar.raft.LogEntry;
 import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.kv.command.KvCallback;
 import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvEnvelope;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.KvSubmission;
-import dev.ashlar.store.kv.command.RangeEntry;
 import dev.ashlar.store.kv.command.RangeKeys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Range deletion by the names of the keys. */
-class RangeEntryTest {
+class RangeKeysTest {
     private static final KvCommand.DeleteRange ALL = new KvCommand.DeleteRange("p/", "", 0);
 
     private KvFixture kv;
@@ -38,9 +38,13 @@ class RangeEntryTest {
         kv.close();
     }
 
+    private KvSubmission submission(RangeKeys found, KvCallback callback) {
+        return KvSubmission.ofKeys(found, KvEnvelope.FORMAT_MAX, kv.nowMs, KeyspaceRef.KEY_TABLE, callback);
+    }
+
     private KvResult apply(RangeKeys found) throws IOException {
         List<KvResult> results = new ArrayList<>();
-        RangeEntry entry = new RangeEntry(found, 1, kv.nowMs, KeyspaceRef.KEY_TABLE, new KvCallback() {
+        KvSubmission entry = submission(found, new KvCallback() {
             @Override
             public void applied(KvResult result) {
                 results.add(result);
@@ -51,7 +55,7 @@ class RangeEntryTest {
                 throw new AssertionError("failed: " + failure);
             }
         });
-        kv.run(entry.parts());
+        kv.run(List.of(entry));
         assertThat(results).hasSize(1);
         return results.getFirst();
     }
@@ -82,9 +86,9 @@ class RangeEntryTest {
                     ShardOfTombstones.cpuNanos(() -> large.shard.reader().rangeKeys(ALL));
             RangeKeys found = large.shard.reader().rangeKeys(ALL);
             assertThat(found.deletions()).hasSize(1);
-            RangeEntry entry = new RangeEntry(found, 1, kv.nowMs, KeyspaceRef.KEY_TABLE, KvCallback.NOBODY);
+            KvSubmission entry = submission(found, KvCallback.NOBODY);
 
-            long applyNanos = ShardOfTombstones.cpuNanos(() -> large.apply(entry.parts()));
+            long applyNanos = ShardOfTombstones.cpuNanos(() -> large.apply(List.of(entry)));
 
             assertThat(large.shard.reader().get("p/last")).isEmpty();
             assertThat(applyNanos).isLessThan(searchNanos / 3);
@@ -120,16 +124,14 @@ class RangeEntryTest {
     @Test
     void otherReplicasApplyTheSame() throws IOException {
         kv.apply(KvFixture.put("p/1", "x"), KvFixture.put("p/2", "x"));
-        RangeEntry entry =
-                new RangeEntry(kv.shard.reader().rangeKeys(ALL), 2, kv.nowMs, KeyspaceRef.KEY_TABLE, KvCallback.NOBODY);
+        KvSubmission entry = submission(kv.shard.reader().rangeKeys(ALL), KvCallback.NOBODY);
         try (KvStateMachine follower = kv.open("follower")) {
             KvSubmission one = kv.submission(KvFixture.put("p/1", "x"), Optional.empty(), new ArrayList<>());
             KvSubmission two = kv.submission(KvFixture.put("p/2", "x"), Optional.empty(), new ArrayList<>());
             follower.apply(new LogEntry(1, List.of(one.bytes(), two.bytes()), List.of()));
-            follower.apply(new LogEntry(
-                    2, entry.parts().stream().map(KvSubmission::bytes).toList(), List.of()));
+            follower.apply(new LogEntry(2, List.of(entry.bytes()), List.of()));
             follower.endOfTurn();
-            kv.run(entry.parts());
+            kv.run(List.of(entry));
             assertThat(follower.checksum()).isEqualTo(kv.shard.checksum());
         }
     }
