@@ -638,7 +638,7 @@ paths:
   /v1/revision:
     post:
       operationId: raiseRevision
-      summary: Raise the revisions of a new cluster above those of a backup; needs data format 3 or later
+      summary: Raise the revisions of a new cluster above those of a backup
       tags: [cluster]
       parameters:
         - {name: above, in: query, required: true, schema: {type: integer, format: int64, minimum: 0, maximum: 4503599627370496}}
@@ -659,7 +659,7 @@ paths:
   /v1/restore:
     put:
       operationId: closeKeys
-      summary: Closes the keys to clients for a restore, at data format 4
+      summary: Closes the keys to clients for a restore
       tags: [cluster]
       responses:
         '200':
