@@ -59,6 +59,7 @@ class DirectAshlar(Ashlar):
         self.scheme = scheme
         super().__init__(options, folder, coordinators=coordinators)
         self.options = options
+        self.environment = {}  # further settings of all processes
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self.settings: dict[str, dict[str, str]] = {}  # of each process
 
