@@ -60,7 +60,7 @@ public class ScanThreads {
     private CompletableFuture<ScanPage> read(Replica replica, KeyspaceRef keyspace, ScanRequest request, int bytesMax) {
         return run(keyspace, () -> {
             try {
-                gate.check(replica);
+                gate.check(replica, request.isOfRestore());
                 logins.check(replica, keyspace);
                 return replica.kv().keys(keyspace).scan(request, bytesMax);
             } catch (IOException unreadable) {
