@@ -11,7 +11,7 @@ help: ## List the targets
 	@printf '\nSUITE: %s\nNAME:  %s\n' '$(TEST_SUITES)' '$(BENCHMARKS)' | fold -s -w 120
 run: $(if $(NATIVE),native-build) build ## A cluster on this machine: 3 stores, 3 coordinators (NATIVE=1, ARGS='--stores 5')
 	@bin/ashlar dev $(if $(NATIVE),--native) $(ARGS)
-demo: demo-prerequisites $(STAMP) $(if $(NATIVE),$(NATIVE_STAMP)) ## Watch rollouts and a recovery through Argo CD, on kind (ACT=2, NATIVE=1; docs/demo.md)
+demo: demo-prerequisites $(STAMP) $(if $(NATIVE),$(NATIVE_STAMP)) ## Watch rollouts and a recovery through Argo CD, on kind (ACT=2, NATIVE=1; docs/first-steps.md)
 	@JAVA_HOME="$(JDK)" NATIVE=$(NATIVE) services/tests/e2e/demo $(DRILLS)
 
 ##@ Build and test
@@ -30,9 +30,9 @@ dist: ## An archive of the native executables, which needs no Java
 images: ## Build and push both images (REGISTRY, TAG, NATIVE=1, PLATFORMS, PLAIN_HTTP=true)
 dev-image: ## One container for development and tests, into Docker or Podman (PUSH=1 REGISTRY=... pushes it)
 publish: ## Push both images and the Helm chart (REGISTRY, TAG)
-artifacts: ## The files of a release, with checksums and an SBOM (docs/releasing.md)
+artifacts: ## The files of a release, with checksums and an SBOM (docs/testing.md)
 
-##@ Operate by commits (docs/operations/rollout.md; each needs OVERLAY=FOLDER)
+##@ Operate by commits (docs/operations/automatic.md; each needs OVERLAY=FOLDER)
 release: ## VERSION=1.2.3: commit and push a new version
 	@bin/rollout release "$(VERSION)"
 promote: ## Update one more pod

@@ -58,7 +58,7 @@ bench-api: build
 
 OPERATIONS = services/tests/acceptance/target/acceptance-figures/operations.md
 
-# Stores come and go under load (docs/operations/stores.md): time to full strength, failed requests, stall
+# Stores come and go under load (docs/operations/runbook.md): time to full strength, failed requests, stall
 bench-operations: build
 	@rm -f $(OPERATIONS)
 	$(MVN) -q -Dquick test -pl services/tests/acceptance -am -Dtest=OperationsTest -Dsurefire.failIfNoSpecifiedTests=false $(BENCH_ARGS)

@@ -242,7 +242,7 @@ create_secrets() {
       *) others+=" $name" ;;
     esac
   done
-  [ -z "$others" ] || install_failed "create these Secrets in $namespace yourself (docs/operations/secrets.md):$others"
+  [ -z "$others" ] || install_failed "create these Secrets in $namespace yourself (docs/operations/overlay.md#secrets):$others"
 }
 
 # Unlike `apply`, `create` fails if somebody else has made the Secret meanwhile. make-tokens later uses `apply`.

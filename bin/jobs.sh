@@ -27,7 +27,7 @@ job_pod() { # JOB CONTAINER
 
 job_log() { kube -n "$namespace" logs "$(job_pod "$1" "$2" | cut -d '|' -f 1)" -c "$2"; } # JOB CONTAINER
 
-# Prints a field of the report that `await_job` has read last: docs/operations/backup.md. Prints nothing without a report,
+# Prints a field of the report that `await_job` has read last: docs/backup-format.md. Prints nothing without a report,
 # as from the images of 0.7.0.
 job_reported() { # FIELD
   [ -z "$job_report" ] ||

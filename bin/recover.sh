@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # bin/rollout sources this file, and shares its variables and functions
-# Point-in-time recovery by commits: docs/operations/point-in-time.md. One commit adds a Job that turns the archive into a
+# Point-in-time recovery by commits: docs/operations/restore.md. One commit adds a Job that turns the archive into a
 # backup in the claim `backup`, and names that file for the restore Job. `switch` takes both out again.
 
 recover() { # TIME [TIMELINE [EXCLUDE [DISK]]]

@@ -1,4 +1,4 @@
-# The release of a version, which docs/releasing.md describes: included by the Makefile, after deploy.mk.
+# The release of a version, which docs/testing.md describes: included by the Makefile, after deploy.mk.
 
 .PHONY: artifacts sbom client-jars release-check registry-login publish-release github-release
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # bin/rollout sources this file, and shares its variables and functions
-# `rollout restore`: docs/operations/runbook.md. All its state is in git, so any clone can continue it. The parameter
+# `rollout restore`: docs/operations/restore.md. All its state is in git, so any clone can continue it. The parameter
 # restoreRequest has the argument of the command from its first commit to its last.
 #
 #   the overlay has               what is left to do
@@ -16,7 +16,7 @@ restore_cluster() { # [FILE | TIME | latest] [OPTION...]
   again=$(printed restore "$@")
   need_jobs
   refuse_template
-  can_look || die "cannot read the Application $(application); nothing was changed. Check KUBECONFIG. If the Kubernetes cluster is lost, see docs/operations/runbook.md"
+  can_look || die "cannot read the Application $(application); nothing was changed. Check KUBECONFIG. If the Kubernetes cluster is lost, see docs/operations/restore.md"
   begin "${recovery_files[@]}"
   wait_for is_followed # also the evidence that kubectl reaches the cluster of this overlay
 

@@ -1,4 +1,4 @@
-# Publishes a version when its tag is pushed. docs/releasing.md lists the variables and the secret.
+# Publishes a version when its tag is pushed. docs/testing.md lists the variables and the secret.
 name: Release
 
 on:

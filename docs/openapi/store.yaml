@@ -1078,7 +1078,7 @@ paths:
         description: cluster_id of GET /v1/cluster
       responses:
         "200":
-          description: As docs/archive-format.md describes it
+          description: As docs/backup-format.md describes it
           content:
             application/octet-stream:
               schema:
@@ -1140,7 +1140,7 @@ paths:
         description: The index of the last entry that is wanted
       responses:
         "200":
-          description: As docs/archive-format.md describes it
+          description: As docs/backup-format.md describes it
           content:
             application/octet-stream:
               schema:
@@ -1193,7 +1193,7 @@ paths:
           \ follows"
       responses:
         "200":
-          description: As docs/archive-format.md describes it
+          description: As docs/backup-format.md describes it
           content:
             application/octet-stream:
               schema:

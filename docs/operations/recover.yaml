@@ -1,4 +1,4 @@
-# Takes what the disk of one store has, as a backup: docs/operations/quorum-loss.md. The store must be stopped.
+# Takes what the disk of one store has, as a backup: docs/operations/restore.md. The store must be stopped.
 # To be changed: registry and version of the image, and the claim behind `data`. For several disks: one volume and one --from for each.
 # The backup gets a claim of its own, which follows the pod to where the disk is. It wants the room of all data, once and a half.
 apiVersion: v1

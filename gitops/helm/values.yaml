@@ -15,7 +15,7 @@ auth: true
 makeTokens: true
 
 logins:
-  # Pods and people log in as themselves (docs/operations/logins.md). Needs `auth`.
+  # Pods and people log in as themselves (docs/operations/security.md). Needs `auth`.
   enabled: false
   # The text of the file `access`, with lines such as `serviceaccount:shop/api write@team-a`. A change restarts no pod.
   access: ''
@@ -140,7 +140,7 @@ backup:
     enabled: false
     secret: ashlar-s3
   continuous:
-    # An archiver that ships every write to that bucket, for point-in-time recovery (docs/operations/point-in-time.md).
+    # An archiver that ships every write to that bucket, for point-in-time recovery (docs/operations/backup.md).
     enabled: false
     # How far back a recovery can go. Defaults to 168h.
     keep:

@@ -1,4 +1,4 @@
-# Continuous backup to the bucket of the Secret ashlar-s3: docs/operations/point-in-time.md.
+# Continuous backup to the bucket of the Secret ashlar-s3: docs/operations/backup.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

@@ -1,4 +1,4 @@
-# A copy that runs beside another cluster: docs/operations/runbook.md. The Jobs of ../restore and ../recover, which only
+# A copy that runs beside another cluster: docs/operations/restore.md. The Jobs of ../restore and ../recover, which only
 # read, get that cluster's bucket from the Secret ashlar-s3-source. Nothing that could write to a bucket is rendered,
 # whatever other components, parameters and patches say, and no route that could take the other cluster's clients.
 apiVersion: kustomize.config.k8s.io/v1alpha1

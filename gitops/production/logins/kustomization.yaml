@@ -1,4 +1,4 @@
-# Pods and people log in as themselves, with the roles in the overlay's file `access`: docs/operations/logins.md.
+# Pods and people log in as themselves, with the roles in the overlay's file `access`: docs/operations/security.md.
 # The overlay lists that file in its configMapGenerator, as {name: access, files: [access]}. In ../base, both services
 # already have their service account's token and may reach the API server.
 apiVersion: kustomize.config.k8s.io/v1alpha1

@@ -173,7 +173,7 @@ spec:
           labels: {severity: warning}
           annotations:
             summary: 'The file access has a problem, or an issuer of tokens is unreachable: some clients cannot log in'
-            runbook: docs/operations/logins.md#failures
+            runbook: docs/operations/security.md#when-a-login-fails
         - alert: AshlarAuditLinesLost
           expr: 'sum by (namespace, pod) (increase(ashlar_audit_lines_lost_total[1h])) > 0'
           labels: {severity: warning}
@@ -186,7 +186,7 @@ spec:
           labels: {severity: warning}
           annotations:
             summary: 'The restore of the keyspace {{ $labels.keyspace }} is unfinished, so no backup can be made'
-            runbook: docs/operations/backup.md#an-interrupted-restore
+            runbook: docs/operations/restore.md#an-interrupted-restore
         - alert: AshlarBackupFailed
           # the last scheduled Job has not succeeded and has no running pod: it cannot start, or has failed
           expr: 'max by (namespace) (kube_cronjob_status_last_schedule_time{cronjob="backup"}) > max by (namespace) (kube_cronjob_status_last_successful_time{cronjob="backup"} or kube_cronjob_created{cronjob="backup"}) unless on (namespace) kube_pod_status_phase{pod=~"backup-.+", phase="Running"} == 1'
@@ -217,24 +217,24 @@ spec:
           labels: {severity: warning}
           annotations:
             summary: 'Continuous backup has archived nothing for two minutes'
-            runbook: docs/operations/point-in-time.md#when-the-alerts-fire
+            runbook: docs/operations/backup.md#when-the-alerts-fire
         - alert: AshlarArchiveDegraded
           expr: 'max by (namespace, reason) (ashlar_archive_warning) == 1'
           for: 15m
           labels: {severity: warning}
           annotations:
             summary: 'Continuous backup reports {{ $labels.reason }}'
-            runbook: docs/operations/point-in-time.md#when-the-alerts-fire
+            runbook: docs/operations/backup.md#when-the-alerts-fire
         - alert: AshlarArchiveGaps
           expr: 'sum by (namespace) (increase(ashlar_archive_gap_seconds_total[1h])) > 60'
           labels: {severity: warning}
           annotations:
             summary: 'More than a minute of the last hour cannot be recovered'
-            runbook: docs/operations/point-in-time.md#when-the-alerts-fire
+            runbook: docs/operations/backup.md#when-the-alerts-fire
         - alert: AshlarArchiveMissing
           expr: 'max by (namespace) (ashlar_log_reserve_enabled) == 1 unless on (namespace) ashlar_archive_end_timestamp_seconds > 0'
           for: 2m
           labels: {severity: warning}
           annotations:
             summary: 'The stores expect an archiver, and none reports a recoverable period'
-            runbook: docs/operations/point-in-time.md#when-the-alerts-fire
+            runbook: docs/operations/backup.md#when-the-alerts-fire

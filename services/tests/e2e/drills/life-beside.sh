@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run
-# The runbook's commands restore a copy beside a cluster under load: from the newest backup, and then from a time. Each
+# The guide's commands restore a copy beside a cluster under load: from the newest backup, and then from a time. Each
 # copy is seeded from a checkpoint. The first cluster fails no request, and its prefix gets no write from a copy.
 # Environment: production
 in_production || return 0
@@ -13,9 +13,9 @@ in_copy() {
   "$@"
 }
 
-# The indented commands of the runbook's section, for this installation.
-runbook_commands() {
-  sed -n '/^## Restore beside the cluster/,/^#/s/^    //p' docs/operations/runbook.md |
+# The indented commands of the guide's section, for this installation.
+beside_commands() {
+  sed -n '/^## Restore beside the cluster/,/^#/s/^    //p' docs/operations/restore.md |
     sed "s|--beside ashlar |--beside $namespace |; s|~/|$copy_home/|g"
 }
 
@@ -25,11 +25,11 @@ restore_beside() { # ACCESS-KEY [TIME]
   mkdir "$copy_home"
   printf '%s\n' "ASHLAR_S3_URL=$S3_URL" "AWS_ACCESS_KEY_ID=$1" "AWS_SECRET_ACCESS_KEY=$S3_SECRET" > "$copy_home/source.env"
   if [ $# = 1 ]; then
-    commands=$(runbook_commands | sed '/--beside .* 2027-/d')
+    commands=$(beside_commands | sed '/--beside .* 2027-/d')
   else
-    commands=$(runbook_commands | sed "/--beside /{/ 2027-/!d; s/2027-[^ ]*/$2/;}")
+    commands=$(beside_commands | sed "/--beside /{/ 2027-/!d; s/2027-[^ ]*/$2/;}")
   fi
-  [ "$(grep -c -- --beside <<< "$commands")" = 1 ] || die "the runbook has other commands than expected: $commands"
+  [ "$(grep -c -- --beside <<< "$commands")" = 1 ] || die "the guide has other commands than expected: $commands"
   k create namespace $copy > /dev/null
   k label namespace $copy pod-security.kubernetes.io/enforce=restricted > /dev/null
   began=$(now_ms)
@@ -107,7 +107,7 @@ in_copy put_in_copy || die "the copy takes no write"
 [ "$(status_of beside/only-copy)" = 404 ] || die "a write to the copy has reached the first cluster"
 first_prefix_is_untouched
 
-# The runbook's steps that make the copy a cluster with backups of its own.
+# The guide's steps that make the copy a cluster with backups of its own.
 stand_alone() {
   local before S3_URL=$S3_URL-copy
   before=$(server_pods)

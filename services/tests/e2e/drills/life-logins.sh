@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2034,SC2016,SC2317,SC2329 # sourced by ../run; the pods' shells expand the commands
-# docs/operations/logins.md, as it is written, but with tokens of ten minutes. In another namespace, `ashlar` and etcdctl
+# docs/operations/security.md, as it is written, but with tokens of ten minutes. In another namespace, `ashlar` and etcdctl
 # write through two renewals of their token, and no request fails. Meanwhile a bad line is pushed, a Secret is deleted, a
 # store crashes while the API server is down, and a second team is admitted and shut out. Only that crash may cause
 # retries. The drill reports all checks that fail, and leaves logins on.
@@ -10,7 +10,8 @@ in_production || return 0
 # shellcheck source=/dev/null
 . services/tests/e2e/lib/team.sh
 can_stop_api_server && team_image || return 0
-guide=docs/operations/logins.md
+guide=$work/logins-guide
+sed -n '/^## Admit a team/,/^## Tokens/p' docs/operations/security.md > "$guide"
 
 # The steps
 

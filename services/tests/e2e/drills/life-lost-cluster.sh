@@ -13,8 +13,8 @@ home=$work/home-after-loss
 mkdir -p "$home/ashlar-secrets/$namespace"
 cp "$work"/auth/* "$work"/tls/* "$home/ashlar-secrets/$namespace"
 printf '%s\n' "ASHLAR_S3_URL=$S3_URL" "AWS_ACCESS_KEY_ID=$S3_KEY_ID" "AWS_SECRET_ACCESS_KEY=$S3_SECRET" > "$home/ashlar-s3.env"
-commands=$(sed -n '/^## The Kubernetes cluster is lost/,/^## /s/^    \(.*rollout .*\)/\1/p' docs/operations/runbook.md |
-  not_empty "commands in the runbook")
+commands=$(sed -n '/^## The Kubernetes cluster is lost/,/^## /s/^    \(.*rollout .*\)/\1/p' docs/operations/restore.md |
+  not_empty "commands in the guide")
 
 for round in 1 2; do
   load_pause=0.2 load_start "lost-$round"

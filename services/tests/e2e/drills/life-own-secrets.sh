@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run
-# A second cluster gets its Secret from the commands of docs/operations/secrets.md alone. It serves, and makes a backup.
+# A second cluster gets its Secret from the commands of docs/operations/overlay.md alone. It serves, and makes a backup.
 in_production || return 0
 withdraw_bad_tag
 (
@@ -7,7 +7,7 @@ withdraw_bad_tag
   make_overlay
   push "A second cluster"
   apply_bootstrap
-  commands=$(sed -n '/^    for name/,/^$/p' docs/operations/secrets.md | sed "s/-n ashlar /-n $namespace /")
+  commands=$(sed -n '/^    for name/,/^$/p' docs/operations/overlay.md | sed "s/-n ashlar /-n $namespace /")
   mkdir "$work/own-secrets"
   (cd "$work/own-secrets" && eval "$commands" > /dev/null)
   wait_app store 600

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run
-# The commands of docs/operations/runbook.md, as they are written: those for operators, and a restore from the claim.
+# The commands of docs/operations/runbook.md and restore.md, as they are written: those for operators, and a restore.
 in_production || return 0
 ashlar_program=$repository/services/tools/cli/target/ashlar
 [ -x "$ashlar_program" ] || { not_run "the native command ashlar is not built (make native-build)"; return 0; }
@@ -11,7 +11,8 @@ ln -sfn "$work/tls" "$work/operator/ashlar-secrets/ashlar"
 
 runbook() { # WORDS: the commands that have them, indented or in backquotes, for this namespace
   # shellcheck disable=SC2016 # the backquotes of Markdown
-  sed -nE 's/^    (.*)/\1/p; t; s/[^`]*`((kubectl|ashlar) [^`]*)`.*/\1/p' "$repository/docs/operations/runbook.md" |
+  sed -nE 's/^    (.*)/\1/p; t; s/[^`]*`((kubectl|ashlar) [^`]*)`.*/\1/p' \
+    "$repository/docs/operations/runbook.md" "$repository/docs/operations/restore.md" |
     grep -F -- "$1" | uniq | sed "s/-n ashlar /-n $namespace /" | grep . || die "the runbook has no command with '$1'"
 }
 follow_runbook() { # WORDS: runs those commands in this shell, with their output in $work/said

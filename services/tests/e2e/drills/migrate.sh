@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154 # sourced by ../run
-# The commands of docs/migrate-from-etcd.md, on a default installation: it has tokens and no keyspace.
+# The commands of docs/import.md, on a default installation: it has tokens and no keyspace.
 # The dry run names what is missing. Afterwards a pod reads and writes with its token at the printed endpoint.
 [ -x "${ETCD:-}" ] || { not_run "ETCD does not name the program etcd, with etcdctl beside it"; return 0; }
 [ -f services/tools/cli/target/ashlar.jar ] || { not_run "the command ashlar is not built (make build)"; return 0; }
@@ -9,13 +9,13 @@ plain=$(head_commit)
 guide() { # WORDS: the shell block of the guide that has them
   awk -v words="$1" '/^```/ { if (inside && index(block, words)) { printf "%s", block; found = 1; exit }
     inside = ($0 == "```sh"); block = ""; next } { block = block $0 "\n" } END { exit !found }' \
-    "$repository/docs/migrate-from-etcd.md"
+    "$repository/docs/import.md"
 }
 as_operator() { (cd "$(deployed)" && PATH=$work/operator:$repository/bin:$PATH bash -eo pipefail -c "$1"); }
 follow_guide() { # WORDS: runs that block, with its output in $work/said
   local commands
   commands=$(guide "$1") || die "the guide has no block with '$1'"
-  as_operator "$commands" > "$work/said" 2>&1 || die "the guide's '$1' has failed: $(cat "$work/said")"
+  as_operator "${commands//\~\/ashlar-secrets\/ashlar/$work/auth}" > "$work/said" 2>&1 || die "the guide's '$1' has failed: $(cat "$work/said")"
 }
 said() { grep -qF -- "$1" "$work/said" || die "'$1' is missing in: $(cat "$work/said")"; }
 no_warnings() { follow_guide --dry-run; ! grep '^warning:' "$work/said"; }
@@ -37,8 +37,6 @@ forward_store() {
 }
 
 kubectl_as_program
-echo /secret >> "$(deployed)/.git/info/exclude"
-ln -sfn "$work/auth" "$(deployed)/secret"
 
 (
   export ASHLAR_TOKEN=$admin_token OLD_ETCD=http://127.0.0.1:23790

@@ -30,7 +30,7 @@ kn wait --for=jsonpath='{.status.phase}'=Succeeded pod/recover --timeout=180s > 
 seen "recovered from the disk of store-0: $(kn logs pod/recover --tail=1)"
 kn delete pod recover > /dev/null
 echo restoreFrom=/backup/recovered.backup >> "$(overlay_file parameters.env)"
-add_patch "$(sed -n '/^       apiVersion: batch/,/^$/s/^       //p' docs/operations/quorum-loss.md)"
+add_patch "$(sed -n '/^       apiVersion: batch/,/^$/s/^       //p' docs/operations/restore.md)"
 push "Restore from the claim recovered"
 rollout verify-backup
 delete_data_claims

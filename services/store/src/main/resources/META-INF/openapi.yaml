@@ -521,7 +521,7 @@ paths:
         - {name: cluster, in: query, required: true, schema: {type: string, minLength: 1}, description: 'cluster_id of GET /v1/cluster'}
       responses:
         '200':
-          description: As docs/archive-format.md describes it
+          description: As docs/backup-format.md describes it
           content:
             application/octet-stream: {schema: {type: string, format: binary}}
         '400': {$ref: '#/components/responses/invalid'}
@@ -544,7 +544,7 @@ paths:
         - {name: until, in: query, schema: {type: integer, format: int64, minimum: 1, maximum: 9007199254740991}, description: 'The index of the last entry that is wanted'}
       responses:
         '200':
-          description: As docs/archive-format.md describes it
+          description: As docs/backup-format.md describes it
           content:
             application/octet-stream: {schema: {type: string, format: binary}}
         '400': {$ref: '#/components/responses/invalid'}
@@ -567,7 +567,7 @@ paths:
         - {name: manifest, in: query, schema: {$ref: '#/components/schemas/Flag'}, description: 'For a backup, which needs no log reserve. The manifest of docs/backup-format.md follows'}
       responses:
         '200':
-          description: As docs/archive-format.md describes it
+          description: As docs/backup-format.md describes it
           content:
             application/octet-stream: {schema: {type: string, format: binary}}
         '400': {$ref: '#/components/responses/invalid'}

@@ -32,7 +32,7 @@ final class ConditionRule {
     private static final Condition NO_SHARDS = new Condition(
             Cause.NO_QUORUM,
             "The coordinators know no shard. See `ashlar status`, and the stores' pods and logs. If the coordinators have"
-                    + " lost their disks, delete no claim: docs/operations/quorum-loss.md.");
+                    + " lost their disks, delete no claim: docs/operations/restore.md#a-lost-quorum.");
 
     /** The replicas in a StatefulSet's spec, and the number that the cluster needs. */
     record Replicas(int wanted, int needed) {}

@@ -77,7 +77,7 @@ record Outage(int shard, List<String> voters, List<String> lost, List<String> fu
         String cause = "Shard " + shard + " has no quorum, and its writes fail";
         if (!isMajority(voters.size() - lost.size())) {
             return cause + ": the data on " + String.join(", ", lost) + " is lost. Keep the other claims, and recover"
-                    + " from them or restore a backup: docs/operations/quorum-loss.md.";
+                    + " from them or restore a backup: docs/operations/restore.md#a-lost-quorum.";
         }
         if (!full.isEmpty()) {
             return cause + ": no disk space is left on " + String.join(", ", full) + ". Raise ashlar.dev/disk-size:"

@@ -104,7 +104,7 @@ class ConditionRuleTest {
 
         assertThat(after(GRACE_MS, outage("ready unready unready", false, "store-1", "store-2"))
                         .message())
-                .contains("Shard 0 has no quorum", "store-1, store-2 is lost", "quorum-loss.md");
+                .contains("Shard 0 has no quorum", "store-1, store-2 is lost", "restore.md#a-lost-quorum");
     }
 
     @Test

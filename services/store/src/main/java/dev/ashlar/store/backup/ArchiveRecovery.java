@@ -33,7 +33,7 @@ import dev.ashlar.store.kv.KvStateMachine;
 import dev.ashlar.store.legacy.Formats1To3;
 
 /**
- * Makes a backup of a past time from an archive (docs/operations/point-in-time.md). It unpacks the checkpoints of the
+ * Makes a backup of a past time from an archive (docs/operations/restore.md). It unpacks the checkpoints of the
  * target's base, applies the log objects up to the target's cut with the state machine of the stores,
  * and exports the result. Anything damaged or missing ends it without a file.
  */

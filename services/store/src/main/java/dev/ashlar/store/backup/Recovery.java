@@ -25,7 +25,7 @@ import dev.ashlar.store.legacy.Formats1To3;
 import dev.ashlar.store.membership.MapState;
 
 /**
- * Makes a backup of the disks that a lost quorum has left (docs/operations/quorum-loss.md).
+ * Makes a backup of the disks that a lost quorum has left (docs/operations/restore.md).
  *
  * <ol>
  *   <li>Each disk is locked, so that no store runs on it, and copied beside the output: tables as hard links where the

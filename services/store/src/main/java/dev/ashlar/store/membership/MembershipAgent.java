@@ -335,7 +335,7 @@ final class MembershipAgent implements AutoCloseable {
     private IOException otherCluster(String found) {
         return new IOException("this disk belongs to cluster " + map.state().clusterId() + ", but " + found
                 + ". Keep this data: either ASHLAR_COORDINATORS names another cluster, or the coordinators have lost"
-                + " their disks and formed a new one. docs/operations/quorum-loss.md says what to do");
+                + " their disks and formed a new one. docs/operations/restore.md#a-lost-quorum says what to do");
     }
 
     /** Resolves the peers that this store may have to call after the next election. */

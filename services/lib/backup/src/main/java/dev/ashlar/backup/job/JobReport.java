@@ -15,7 +15,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 
 /**
  * The result of a Job for {@code bin/rollout}: one line of JSON in the termination message of its container. The log is
- * for people. docs/operations/backup.md lists the fields, all of which are strings. Kubernetes keeps 4,096 bytes.
+ * for people. docs/backup-format.md lists the fields, all of which are strings. Kubernetes keeps 4,096 bytes.
  */
 public final class JobReport {
     public static final Path TERMINATION_LOG = Path.of("/dev/termination-log");

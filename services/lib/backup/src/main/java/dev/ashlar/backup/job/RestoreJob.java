@@ -115,7 +115,7 @@ final class RestoreJob {
                     && !record.isDoneWith(path.getFileName().toString())) {
                 throw new RefusedException("this cluster was restored from another file (" + record.mark() + "), so "
                         + path.getFileName() + " was not restored, and nothing was changed. To keep its data, remove"
-                        + " the Job. To replace its data, follow the runbook, which begins with a backup");
+                        + " the Job. To replace its data, follow docs/operations/restore.md");
             }
             System.out.println(
                     "restore: this cluster was restored already (" + record.mark() + "), nothing was changed");

@@ -11,7 +11,7 @@ public final class EtcdSnapshot {
     /** What to do with such a file, as a message to the user. */
     public static final String ADVICE = "this is a snapshot of etcd, which only etcd can read. Unpack it with"
             + " `etcdutl snapshot restore FILE --data-dir DIR`, start an etcd there on free ports, and copy it with"
-            + " `ashlar migrate --from URL --cutover` (docs/migrate-from-etcd.md)";
+            + " `ashlar migrate --from URL --cutover` (docs/import.md#from-a-snapshot)";
 
     private static final int MAGIC = 0xED0CDAED;
 

@@ -32,7 +32,7 @@ public final class ProblemAnswer {
     private ProblemAnswer() {}
 
     /**
-     * Returns the {@code type} URI of an error code, as listed in docs/errors.md. Clients match on it: keep it stable.
+     * Returns the {@code type} URI of an error code, as listed in docs/api.md. Clients match on it: keep it stable.
      */
     public static String type(ErrorCode code) {
         return TYPE + code.code();

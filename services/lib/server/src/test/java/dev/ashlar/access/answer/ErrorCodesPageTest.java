@@ -16,7 +16,7 @@ class ErrorCodesPageTest {
     @ParameterizedTest
     @EnumSource(ErrorCode.class)
     void explainsEveryCodeWithItsStatus(ErrorCode code) throws IOException {
-        assertThat(Files.readString(Path.of("../../../docs/errors.md")))
+        assertThat(Files.readString(Path.of("../../../docs/api.md")))
                 .contains("\n| `" + code.code() + "` | " + code.status() + " | ");
     }
 }

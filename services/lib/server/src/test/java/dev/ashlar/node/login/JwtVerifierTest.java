@@ -213,7 +213,7 @@ class JwtVerifierTest {
         assertThat(outcome(sign(ofPerson(changes), providerKey))).isEqualTo(expected);
     }
 
-    /** The shapes of the providers in docs/operations/logins.md. A person without a role is told the last column. */
+    /** The shapes of the providers in docs/operations/security.md. A person without a role is told the last column. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             Entra ID            | email | 'xms_edov':true,'groups':['1f','2e']  | user:ana@example.com | 2 groups in its claim 'groups'

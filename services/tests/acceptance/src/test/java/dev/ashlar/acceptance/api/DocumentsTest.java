@@ -32,7 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * The documentation of the API is correct, on a cluster of three stores and on a single one: the commands of
- * docs/api.md and docs/import.md, the OpenAPI documents, and every call of the API on a leader, on a follower, and on a single store.
+ * docs/api.md, the OpenAPI documents, and every call of the API on a leader, on a follower, and on a single store.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DocumentsTest {
@@ -85,7 +85,7 @@ class DocumentsTest {
     void theCallsAnswerAsThePagesSay() throws IOException, InterruptedException {
         StringBuilder script = new StringBuilder(CURL);
         List<String> expected = new ArrayList<>();
-        String page = Files.readString(DOCS.resolve("api.md")) + Files.readString(DOCS.resolve("import.md"));
+        String page = Files.readString(DOCS.resolve("api.md"));
         assertThat(BLOCK.matcher(page).replaceAll(""))
                 .as("what is not run: commands outside of the blocks")
                 .doesNotContain("curl ");

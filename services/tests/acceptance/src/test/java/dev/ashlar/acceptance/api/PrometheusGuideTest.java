@@ -23,7 +23,7 @@ import dev.ashlar.acceptance.cluster.SharedCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The configuration of docs/import.md in a real Prometheus: {@code PROMETHEUS}, or the program on the PATH. */
+/** The configuration of docs/api.md in a real Prometheus: {@code PROMETHEUS}, or the program on the PATH. */
 class PrometheusGuideTest {
     @RegisterExtension
     static final SharedCluster SHARED = SharedCluster.ONE_SHARD;
@@ -42,7 +42,7 @@ class PrometheusGuideTest {
         LocalCluster cluster = SHARED.cluster();
         URI store = URI.create(cluster.stores().getFirst().ports().url());
         put(store, "first");
-        Matcher configuration = CONFIGURATION.matcher(Files.readString(Path.of("../../../docs/import.md")));
+        Matcher configuration = CONFIGURATION.matcher(Files.readString(Path.of("../../../docs/api.md")));
         assertThat(configuration.find()).isTrue();
         Files.writeString(
                 directory.resolve("prometheus.yml"),

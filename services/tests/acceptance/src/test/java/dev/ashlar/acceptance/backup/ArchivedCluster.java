@@ -162,7 +162,7 @@ final class ArchivedCluster implements AutoCloseable {
 
     /** Runs the first commands below a heading of the guide in a shell, with the test's bucket, time and file. */
     List<Ran> runRecipe(String heading, Instant before) throws IOException {
-        String guide = Files.readString(LocalCluster.home().resolve("docs/operations/point-in-time.md"));
+        String guide = Files.readString(LocalCluster.home().resolve("docs/operations/restore.md"));
         Files.deleteIfExists(file());
         return guide.substring(guide.indexOf(heading))
                 .lines()

@@ -21,7 +21,7 @@ import dev.ashlar.common.cluster.ClusterView;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Loss of coordinator disks, first two of three, then all, as described in docs/operations/quorum-loss.md.
+ * Loss of coordinator disks, first two of three, then all, as described in docs/operations/restore.md.
  *
  * <ol>
  *   <li>Two disks are lost: no coordinator leads. The stores serve, and a restarted store serves again.

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static dev.ashlar.acceptance.commits.Programs.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The production overlay under a company's tools, as docs/operations/overlay.md and secrets.md describe it. */
+/** The production overlay under a company's tools, as docs/operations/overlay.md describes it. */
 class OverlayToolsTest {
     private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
     private static final String MAKE = "TAG=1.0.0 gitops/production/make-overlay kv ";
@@ -178,7 +178,7 @@ class OverlayToolsTest {
     void theProjectAdmitsCommonKindsAndThoseThatTheManualAdds() throws Exception {
         user.run(MAKE + "r.example");
 
-        user.append("kv/bootstrap/kustomization.yaml", yamlOf("overlay.md"));
+        user.append("kv/bootstrap/kustomization.yaml", yamlOf("## Further kinds of objects"));
 
         assertThat(user.render("kv/bootstrap").only("AppProject").findValuesAsText("kind"))
                 .contains("ExternalSecret", "SealedSecret", "LimitRange", "ResourceQuota", "Ingress", "B");
@@ -197,17 +197,19 @@ class OverlayToolsTest {
                 }
             }
         }
-        String page = page("secrets.md");
+        String page = pageFrom("## Secrets");
 
         assertThat(names).contains("backup-token").allMatch(name -> page.contains("`" + name + "`"));
-        assertThat(YAML.readTree(yamlOf("secrets.md")).findValue("data").fieldNames())
+        assertThat(YAML.readTree(yamlOf("### External Secrets"))
+                        .findValue("data")
+                        .fieldNames())
                 .toIterable()
                 .containsExactlyInAnyOrder("tokens.json", "peer-token", "backup-token");
     }
 
     @Test
     void theCommandsForSecretsGiveTheJobsAnAdministratorsToken() throws Exception {
-        String page = page("secrets.md");
+        String page = pageFrom("## Secrets");
         List<String> commands = page.substring(page.indexOf("    for name"))
                 .lines()
                 .takeWhile(line -> !line.isEmpty())
@@ -256,11 +258,12 @@ class OverlayToolsTest {
                 + " BASE_REF=v1.0.0 TAG=1.0.0 ../clone/gitops/production/make-overlay kv 1.example s3");
     }
 
-    private static String page(String name) throws Exception {
-        return Files.readString(ROOT.resolve("docs/operations").resolve(name));
+    private static String pageFrom(String heading) throws Exception {
+        String page = Files.readString(ROOT.resolve("docs/operations/overlay.md"));
+        return page.substring(page.indexOf("\n" + heading + "\n"));
     }
 
-    private static String yamlOf(String name) throws Exception {
-        return page(name).split("```(yaml)?\n", -1)[1];
+    private static String yamlOf(String heading) throws Exception {
+        return pageFrom(heading).split("```(yaml)?\n", -1)[1];
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Secrets that the commands of docs/operations/security.md write into a checkout never get into a commit. */
+/** Secrets that the commands of docs/operations/security.md write never get into a commit. */
 class SecretFilesTest {
     private static final Path ROOT = Programs.ROOT;
 
@@ -24,16 +24,20 @@ class SecretFilesTest {
      * Regression: the documented commands wrote an administrator's token to a place where {@code git add -A} adds it.
      */
     @Test
-    void gitIgnoresTheFoldersOfTheDocumentedCommands() throws Exception {
-        List<String> folders = Pattern.compile("gitops/\\S+/make-(?:tokens|certificates) (\\w+)")
+    void theDocumentedCommandsWriteIntoTheFolderOfTheInstall() throws Exception {
+        List<String> folders = Pattern.compile("gitops/\\S+/make-(?:tokens|certificates)(?: --\\w+)? (\\S+)")
                 .matcher(Files.readString(ROOT.resolve("docs/operations/security.md")))
                 .results()
                 .map(match -> match.group(1))
                 .distinct()
                 .toList();
-        assertThat(folders).hasSize(2);
+        assertThat(folders).containsExactly("~/ashlar-secrets/ashlar");
+    }
+
+    @Test
+    void gitIgnoresTheUsualFoldersOfSecretsInACheckout() throws Exception {
         Files.copy(ROOT.resolve(".gitignore"), checkout.resolve(".gitignore"));
-        for (String folder : folders) {
+        for (String folder : List.of("secret", "certs")) {
             Files.writeString(Files.createDirectory(checkout.resolve(folder)).resolve("ca.key"), "secret");
         }
         run("git", "init", "-q");

@@ -44,15 +44,15 @@ import dev.ashlar.launch.Ports;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The section "People" of docs/operations/logins.md, with a real OIDC provider, oauth2-proxy and a browser. The people are
- * defined in {@code src/test/js/provider.mjs}. The proxy is the one in {@code OAUTH2_PROXY}, which may be older than the
+ * The section "People" of docs/operations/security.md, with a real OIDC provider, oauth2-proxy and a browser. The people
+ * are defined in {@code src/test/js/provider.mjs}. The proxy is the one in {@code OAUTH2_PROXY}, which may be older than the
  * guide's image.
  */
 @Tag("programs")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PeopleGuideTest {
-    private static final String GUIDE = "docs/operations/logins.md";
+    private static final String GUIDE = "docs/operations/security.md";
     private static final String CLIENT_SECRET = "secret-of-the-test";
     private static final String TEAM = "/v1/keyspaces/team-a";
 

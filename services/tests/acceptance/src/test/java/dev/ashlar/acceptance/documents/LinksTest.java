@@ -36,8 +36,7 @@ class LinksTest {
 
     @Test
     void theClassesOnThePathOfAWriteExist() throws IOException {
-        String page = Files.readString(Repository.ROOT.resolve("docs/architecture.md"))
-                + Files.readString(Repository.ROOT.resolve("docs/code-tour.md"));
+        String page = Files.readString(Repository.ROOT.resolve("docs/architecture.md"));
         List<String> named =
                 CLASS.matcher(page).results().map(name -> name.group(1)).toList();
         List<Path> sources = Repository.files("services", ".java");

@@ -12,13 +12,13 @@ import dev.ashlar.acceptance.cluster.LocalCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The page docs/etcd-programs.md, whose settings the tests give to real programs. */
+/** The page docs/etcd.md, whose settings the tests give to real programs. */
 public final class Guide {
     private Guide() {}
 
     /** The block of code that begins with a text. */
     static String block(String beginning) throws IOException {
-        return block("docs/etcd-programs.md", beginning);
+        return block("docs/etcd.md", beginning);
     }
 
     /** The same in another page. */
@@ -32,7 +32,7 @@ public final class Guide {
     /** Makes the tokens of the guide, and declares its keyspaces as the ConfigMap of {@code make keyspace} does. */
     static Secrets setUp(Path directory) throws IOException, InterruptedException {
         String commands = block("make keyspace");
-        Matcher tokens = Pattern.compile("make-tokens secret (.*) \\| sh").matcher(commands);
+        Matcher tokens = Pattern.compile("make-tokens \\S+ (.*) \\| sh").matcher(commands);
         assertThat(tokens.find()).as("make-tokens in %s", commands).isTrue();
         Secrets secrets = Secrets.make(directory, tokens.group(1).split(" "));
         Files.createDirectories(secrets.keyspaces());

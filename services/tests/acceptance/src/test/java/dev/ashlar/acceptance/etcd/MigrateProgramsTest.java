@@ -19,7 +19,7 @@ import dev.ashlar.acceptance.cluster.ServerProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Real programs move from a stock etcd while they run, as docs/migrate-from-etcd.md describes it for an address that can be
+ * Real programs move from a stock etcd while they run, as docs/import.md describes it for an address that can be
  * switched. Each test prints its pauses.
  */
 @Tag("programs")

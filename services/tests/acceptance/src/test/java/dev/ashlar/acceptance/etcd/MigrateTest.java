@@ -525,7 +525,7 @@ class MigrateTest {
         try (StockEtcd stock = new StockEtcd(directory.resolve("back"), "migrate/back")) {
             shell(
                     Map.of("KEYSPACE", "127.0.0.1:" + follower.etcdPort(), "NEW_ETCD", "127.0.0.1:" + stock.port()),
-                    Guide.block("docs/migrate-from-etcd.md", "count()"));
+                    Guide.block("docs/import.md", "count()"));
 
             ashlar.ok("lease/revoke", "{'ID':" + LEASE + "}");
             JsonNode expected = ashlar.page(new byte[0]);

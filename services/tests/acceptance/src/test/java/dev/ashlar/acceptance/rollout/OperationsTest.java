@@ -28,7 +28,7 @@ import dev.ashlar.common.cluster.ShardInfo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * All operations on stores, one after the other under load, with the commands of docs/operations/stores.md: the
+ * All operations on stores, one after the other under load, with the commands of docs/operations/runbook.md: the
  * permanent loss of a store, the loss of a disk, a decommission, scaling from three stores to five, a rolling restart,
  * scaling from five to three, and back to five.
  *
