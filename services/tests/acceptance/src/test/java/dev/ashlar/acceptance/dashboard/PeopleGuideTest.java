@@ -44,9 +44,9 @@ import dev.ashlar.launch.Ports;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The section "People" of docs/operations/security.md, with a real OIDC provider, oauth2-proxy and a browser. The people
- * are defined in {@code src/test/js/provider.mjs}. The proxy is the one in {@code OAUTH2_PROXY}, which may be older than the
- * guide's image.
+ * The section "People" of docs/operations/security.md, with a real OIDC provider, oauth2-proxy and a browser. The
+ * people are defined in {@code src/test/js/provider.mjs}. The proxy is the one in {@code OAUTH2_PROXY}, which may be
+ * older than the guide's image.
  */
 @Tag("programs")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
