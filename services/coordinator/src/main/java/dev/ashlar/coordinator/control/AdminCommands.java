@@ -118,7 +118,6 @@ public final class AdminCommands {
             return CompletableFuture.completedFuture(new AdminAnswer("cluster", "data format " + now, false));
         }
         FinalizeChecks.requireReports(state, seen.observed());
-
         FinalizeChecks.requireSpace(state, seen.observed());
         return control.commit(new ClusterCommand.Finalize(format, wallMs.getAsLong()))
                 .thenCompose(done -> recordFinalize(format, actor))
@@ -147,7 +146,6 @@ public final class AdminCommands {
             return new AdminAnswer("cluster", "data format " + now + ", the newest one; nothing to do", false);
         }
         FinalizeChecks.requireReports(state, seen.observed());
-
         List<String> older = Stream.concat(
                         olderCoordinators.stream(),
                         state.presentStores().stream()

@@ -68,7 +68,6 @@ public final class FinalizeChecks {
 
     /** The stores that report too little disk space for the migration to the next data format, by name. */
     static List<String> storesWithoutSpace(ClusterState state, Observed observed) {
-
         return state.presentStores().stream()
                 .filter(store -> observed.store(store.id()).stream()
                         .flatMap(seen -> seen.replicas().values().stream())

@@ -29,7 +29,6 @@ import dev.ashlar.coordinator.state.ShardRecord;
  * @param reports the seeds of the stores whose heartbeats are fresh
  */
 public record Seeding(boolean awaitsRestore, Map<StoreId, SeedState> reports) {
-
     /**
      * The first placement, in place of the one that {@link InitialPlacement} has decided; empty while the cluster
      * waits.
@@ -48,7 +47,7 @@ public record Seeding(boolean awaitsRestore, Map<StoreId, SeedState> reports) {
                 ordinary.atMs()));
     }
 
-    /** Stores before 0.6.0 are not ready without shards, so no restore could reach them. */
+    /** A store that reports no seed state could not receive a restore. */
     private boolean waits() {
         return awaitsRestore && !reports.containsValue(SeedState.DECLINED) && !reports.containsValue(SeedState.UNKNOWN);
     }

@@ -23,7 +23,6 @@ import dev.ashlar.coordinator.rollout.verdict.Verdict;
  * </ol>
  */
 final class Rollout {
-
     /** Argo CD applies the two StatefulSets of one commit separately, and the coordinators should roll first. */
     private static final long START_DELAY_S = 3;
 
@@ -373,7 +372,6 @@ final class Rollout {
     }
 
     private Optional<String> setupObstacle() {
-
         return Optional.of(set.obstacle()).filter(text -> !text.isEmpty());
     }
 

@@ -35,7 +35,6 @@ final class ModelSet {
     int replicas = 3;
     int partition = Plan.RESTING_PARTITION;
     String obstacle = "";
-
     Set<String> voters = Set.of("store-0", "store-1", "store-2");
     Map<String, String> unhealthy = Map.of();
     Map<Trial, Verdict> verdicts = Map.of();

@@ -126,7 +126,6 @@ class RolloutTest {
     void obstacleHoldsTheFirstPod(String cause) {
         switch (cause) {
             case "coordinators" -> set.obstacle = "the coordinators are rolling";
-
             case "voter" -> set.unhealthy = Map.of("store-0", "the voter has a slow disk");
             case "rollout-soak" -> set.set("soak", "soon");
             default -> set.set("thresholds", "LAG_MAX=0");

@@ -143,7 +143,6 @@ public final class Watch implements AutoCloseable {
     private void read() {
         try {
             stream.follow(event -> {
-                if (event.name().equals("open")) {}
                 add(event);
                 begun.complete(null);
             });

@@ -57,7 +57,6 @@ import dev.ashlar.common.dns.Names;
  */
 public final class Access implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Access.class);
-
     private static final String STALLED_RELOAD = ClusterView.LOGINS_BROKEN
             + "a process has not read its tokens or the file access for a minute, so revoked rights may still work;"
             + " restart the process whose liveness check fails";

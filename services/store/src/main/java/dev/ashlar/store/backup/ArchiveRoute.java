@@ -73,7 +73,6 @@ public class ArchiveRoute {
     private static final int READERS_MAX = 100;
 
     private final ClusterMap map;
-
     private final Replicas replicas;
     private final Leaders leaders;
     private final Membership membership;
@@ -109,7 +108,6 @@ public class ArchiveRoute {
         this.access = access;
         this.logins = logins;
         this.map = map;
-
         this.replicas = replicas;
         this.leaders = leaders;
         this.membership = membership;

@@ -58,7 +58,6 @@ public class ShardSections {
     private static final long RETRY_MS = 200;
     private static final long ANSWER_TIMEOUT_MS = 5_000;
     private static final int CONNECT_TIMEOUT_MS = 2_000;
-
     private static final int PROBLEM_BYTES_MAX = 64 << 10;
 
     private final Vertx vertx;

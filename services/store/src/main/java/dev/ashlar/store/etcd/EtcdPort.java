@@ -48,7 +48,6 @@ public class EtcdPort {
     private final Origins origins;
     private final EtcdBackends backends;
     private final DeclaredKeyspaces declared;
-
     private final AutoCompaction compaction;
     private final KeyspaceMetrics metrics;
     private final CallRecorder recorder;
@@ -75,7 +74,6 @@ public class EtcdPort {
         this.origins = filter.origins();
         this.backends = backends;
         this.declared = declared;
-
         this.compaction = compaction;
         this.metrics = metrics;
         this.recorder = recorder;
@@ -88,8 +86,6 @@ public class EtcdPort {
      * @throws StartRefusedException when it cannot be opened
      */
     public void open() {
-        // A store without the port may lead, while a rollout has given it to others.
-
         // The HTTP API reaches the keyspaces without the port.
         declared.start();
         compaction.start();

@@ -14,7 +14,6 @@ public record Failure(Kind kind, String detail) {
     /** Kinds of failure. All but {@link #UNKNOWN} promise that nothing was changed. */
     public enum Kind {
         NO_LEADER(ErrorCode.NO_LEADER, 1_000, EtcdError.NO_LEADER),
-
         /** The leader is deleting the keys of a large lease. */
         REVOKING(ErrorCode.NO_LEADER, 1_000, EtcdError.REVOKING),
         /** The deadline has passed, or the client has gone. */

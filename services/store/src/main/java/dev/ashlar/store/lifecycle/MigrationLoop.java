@@ -48,7 +48,6 @@ class MigrationLoop {
     private final MigrationGate gate;
     private final Path dataDir;
     private final long freeBytesMin;
-
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("migration").factory());
 

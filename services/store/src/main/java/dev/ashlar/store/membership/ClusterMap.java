@@ -45,7 +45,6 @@ public class ClusterMap {
     private volatile boolean confirmed;
     private volatile SeedState seeding = SeedState.UNKNOWN;
     private volatile int replicasWanted;
-
     private volatile Runnable onUpdate = () -> {};
     private MapFile file;
     /** Fingerprint of the state in the file. */
@@ -166,7 +165,6 @@ public class ClusterMap {
                 newMap ? response.shards() : old.map(),
                 stores,
                 addressesOf(coordinators, old.coordinators()));
-
         view = view(state);
         replicasWanted = response.replicasWanted();
         seeding = SeedState.of(response.seed());

@@ -22,7 +22,8 @@ import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
 
 /**
- * Proposals of the store that leads the keyspaces: the end of expired leases, and the cleaning after a compaction or the deletion of a keyspace. The log decides, so a late or repeated proposal does nothing. One thread.
+ * Proposals of the store that leads the keyspaces: the end of expired leases, and the cleaning after a compaction
+ * or the deletion of a keyspace. The log decides, so a late or repeated proposal does nothing. One thread.
  */
 final class KeyspaceRound {
     private static final Logger LOG = Logger.getLogger(KeyspaceRound.class);
@@ -124,7 +125,6 @@ final class KeyspaceRound {
                 looks.put(number, new Look(seen.get(), found.nextMs));
             }
         }
-
         return due.isEmpty() && nowMs - replica.kv().timeMs() >= STAMP_MS ? stamp() : due;
     }
 

@@ -37,7 +37,6 @@ import dev.ashlar.store.membership.ClusterMap;
 @Singleton
 public class RestoreStepsRoute {
     private final ClusterMap map;
-
     private final Commands commands;
     private final RouteSupport calls;
     private final AuditLog audit;
@@ -45,7 +44,6 @@ public class RestoreStepsRoute {
     @Inject
     RestoreStepsRoute(ClusterMap map, Commands commands, RouteSupport calls, AuditLog audit) {
         this.map = map;
-
         this.commands = commands;
         this.calls = calls;
         this.audit = audit;
@@ -59,7 +57,6 @@ public class RestoreStepsRoute {
     private void raise(HttpServerRequest request) {
         QueryString query = QueryString.parse(request.query(), Set.of("above"));
         KvCommand.Raise raise = new KvCommand.Raise(query.number("above", 0, Limits.RAISED_REVISION_MAX, -1));
-
         Actor actor = audit.actor(request);
         submit(request, calls.shards(map), raise, _ -> {
             audit.event("restore_started", actor, "raise the revisions above " + raise.revision());
@@ -70,7 +67,6 @@ public class RestoreStepsRoute {
     private void close(HttpServerRequest request) {
         var unused = QueryString.parse(request.query(), Set.of());
         boolean isClosed = request.method().equals(HttpMethod.PUT);
-
         Actor actor = audit.actor(request);
         KvCommand closing = new KvCommand.Closing(isClosed);
         int shards = calls.shards(map);

@@ -194,7 +194,6 @@ final class EtcdProtocol implements Protocol<EtcdProtocol.Request, Future<ByteSt
             case NO_LEADER -> new Result.Failed<>(Failure.noLeader(shard, "leadership is moving"));
             case TOO_MANY_REQUESTS -> new Result.Failed<>(new Failure(Failure.Kind.OVERLOADED, error.text()));
             case REVOKING -> new Result.Failed<>(new Failure(Failure.Kind.REVOKING, error.text()));
-
             default -> new Result.Served<>(Future.failedFuture(error.exception()), store);
         };
     }

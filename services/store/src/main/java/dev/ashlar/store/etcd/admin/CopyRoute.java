@@ -47,7 +47,6 @@ class CopyRoute {
     private final Bodies bodies;
     private final EtcdBackends backends;
     private final LeaderCalls leader;
-
     private final RouteSupport calls;
     private final KeyspaceAudit audit;
     private final SetupCheck setup;
@@ -63,7 +62,6 @@ class CopyRoute {
         this.bodies = bodies;
         this.backends = backends;
         this.leader = leader;
-
         this.calls = calls;
         this.audit = audit;
         this.setup = setup;
@@ -104,7 +102,6 @@ class CopyRoute {
     }
 
     private Future<ByteString> execute(String keyspace, CopyStep step, Actor actor) {
-
         Future<ByteString> status = backends.number(keyspace)
                 .compose(number -> step.getKind() == CopyStep.Kind.READ
                         ? leader.copied(number, step)

@@ -72,7 +72,6 @@ public class KeyspacesResource {
             @Schema(description = "Present while a restore or a migration has closed /v1/kv")
             Boolean keysClosed) {}
 
-    /** The state, the retention and the apply time are absent while a store of release 0.2.0 leads. */
     @RegisterForReflection
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @Schema(requiredProperties = {"name", "revision", "bytes", "quota_bytes", "requests_per_s", "full"})
@@ -170,7 +169,6 @@ public class KeyspacesResource {
     }
 
     private static Keyspace keyspace(KeyspaceState state, long allApplyNanos) {
-        boolean isReported = !state.getState().isEmpty();
         return new Keyspace(
                 state.getName(),
                 state.getRevision(),
@@ -178,10 +176,10 @@ public class KeyspacesResource {
                 state.getQuotaBytes(),
                 state.getRequestsPerS(),
                 FullKeyspaces.isFull(state.getBytes(), state.getQuotaBytes()),
-                isReported ? state.getState() : null,
-                isReported ? state.getRetention() : null,
-                isReported ? TimeUnit.NANOSECONDS.toMillis(state.getApplyNanos()) : null,
-                isReported ? Math.round(100.0 * state.getApplyNanos() / Math.max(1, allApplyNanos)) : null,
+                state.getState(),
+                state.getRetention(),
+                TimeUnit.NANOSECONDS.toMillis(state.getApplyNanos()),
+                Math.round(100.0 * state.getApplyNanos() / Math.max(1, allApplyNanos)),
                 state.getNumber(),
                 state.getCleaning());
     }

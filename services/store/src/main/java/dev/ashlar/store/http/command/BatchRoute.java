@@ -59,7 +59,6 @@ public class BatchRoute {
     private static final int LINE_BYTES_MAX = Limits.VALUE_BYTES_MAX / 3 * 4 + 6 * Limits.KEY_BYTES_MAX + 2_048;
 
     private final KeyScopes scopes;
-
     private final Commands commands;
     private final Bodies bodies;
     private final RouteSupport calls;
@@ -75,7 +74,6 @@ public class BatchRoute {
             AccessRoute access,
             ValueLimit valueLimit) {
         this.scopes = scopes;
-
         this.commands = commands;
         this.bodies = bodies;
         this.calls = calls;

@@ -184,7 +184,6 @@ public sealed interface KvCommand {
      * again. It forgets the history, and is refused for a shard with more than a short one. Since data format 3.
      */
     record Raise(long revision) implements KvCommand {
-
         public Raise {
             if (revision < 0 || revision > Limits.RAISED_REVISION_MAX) {
                 throw new ApiException(

@@ -220,7 +220,6 @@ final class EtcdCluster implements AutoCloseable {
 
     @Override
     public void close() {
-
         cluster.close();
         cables.values().forEach(Cable::close);
     }

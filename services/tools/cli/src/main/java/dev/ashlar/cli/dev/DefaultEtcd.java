@@ -6,13 +6,12 @@ import java.util.List;
 
 /** Decides whether {@code ashlar dev} enables etcd's API when {@code --etcd} is not given. */
 public final class DefaultEtcd {
-
     private DefaultEtcd() {}
 
     /**
      * Enables etcd's API in the options of {@code ashlar dev} if possible. Returns the options unchanged, with a note
-     * to the user, if an etcd port is in use; and without a note if
-     * {@code --port-offset} would put an etcd port below 1024.
+     * to the user, if an etcd port is in use; and without a note if {@code --port-offset} would put an etcd port below
+     * 1024.
      */
     public static DevOptions add(DevOptions options, PrintStream out) {
         if (options.ports().etcd(0) < PortPlan.LOWEST_PORT) {
