@@ -69,11 +69,12 @@ class MigrationUnderFaultsTest {
                 awaitEnd(cluster);
                 cluster.processes().forEach(cluster::awaitReady);
                 cluster.await("a write", () -> history.all().stream().anyMatch(call -> call.writtenRevision() > 0));
-                if (hasEtcd) {
-                    try (EtcdLoad etcd = new EtcdLoad(cluster, "", 50)) {
-                        etcd.awaitWrites(20);
-                        etcd.stopAndCheck();
-                    }
+            }
+            // Afterwards, since the check of the watches must know the previous value of every key that changes.
+            if (hasEtcd) {
+                try (EtcdLoad etcd = new EtcdLoad(cluster, "", 50)) {
+                    etcd.awaitWrites(20);
+                    etcd.stopAndCheck();
                 }
             }
 
