@@ -237,10 +237,15 @@ public class EtcdBackends implements Backends, KeyspaceDirectory {
         if (known.isPresent()) {
             return Future.succeededFuture(known.get());
         }
-        Future<?> heard = local.isSettled()
+        Future<?> heard = isReplicaCurrent()
                 ? leader.position(Keyspaces.DEFAULT).compose(newest -> local.applied(newest.getRaftAppliedIndex()))
                 : leader.report().onSuccess(this::tell);
         return heard.map(now -> known(name).orElseThrow(EtcdError.NO_KEYSPACE::exception));
+    }
+
+    /** While the migration has closed the shard, the leader tells only its report, which a resumed restore relies on. */
+    private boolean isReplicaCurrent() {
+        return local.isSettled() && local.replica().filter(Replica::isMigrated).isPresent();
     }
 
     private Optional<Integer> known(String name) {
@@ -250,7 +255,7 @@ public class EtcdBackends implements Backends, KeyspaceDirectory {
         Optional<Replica> replica = local.replica();
         Optional<Integer> inReplica =
                 replica.map(here -> here.kv().keyspaces().byName().get(name)).map(KeyspaceEntry::getNumber);
-        if (inReplica.isPresent() || local.isSettled()) {
+        if (inReplica.isPresent() || isReplicaCurrent()) {
             return inReplica;
         }
         // A new replica knows no keyspace until it has caught up.
