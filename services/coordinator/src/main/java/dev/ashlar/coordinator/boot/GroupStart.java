@@ -77,7 +77,7 @@ final class GroupStart {
                                 .withProof(access::peerProof, access::acceptsPeer)
                                 .withSender(senders::own, senders::admits),
                         /* keepsReserve= */ false,
-                        // The control loops need a lease without gaps, and no client request waits for them.
+                        // No client request waits for the coordinators, so they need no probes.
                         /* fastFailover= */ false));
         if (content.started() && host.storedReplica(ClusterGroup.GROUP_ID) == 0) {
             host.close();
@@ -85,7 +85,8 @@ final class GroupStart {
                     + " but its log is gone: this coordinator could vote twice. Empty the directory, so that it comes"
                     + " back as a new member");
         }
-        ClusterGroup group = ClusterGroup.start(host, data, local, formation.voters(), config.replicationFactor());
+        ClusterGroup group = ClusterGroup.start(
+                host, data, local, formation.voters(), config.replicationFactor(), config.electionMs());
         file.write(content.asStarted());
         LOG.infof("replica %s of the coordinators' group runs, cluster %s", local, formation.clusterId());
         Settings settings = new Settings(config.shards(), config.replicationFactor(), config.expectStores());

@@ -51,7 +51,7 @@ public class StopQuestions {
      * @param asks whether the coordinator itself asks and stops after a permission
      */
     public CompletionStage<GateAnswer> coordinator(String name, boolean asks) {
-        return node.askOthers().thenApply(asked -> {
+        return node.askOthers().thenCompose(this::confirmed).thenApply(asked -> {
             CoordinatorNode.Running running = leading();
             CoordinatorsSeen seen = seen(running, asked);
             if (!seen.members().contains(name)) {
@@ -60,6 +60,11 @@ public class StopQuestions {
             }
             return running.control().mayCoordinatorStop(seen, name, asks);
         });
+    }
+
+    /** The confirmation completes on the engine's thread, which must not wait for the locks of the decision. */
+    private CompletionStage<List<Answer>> confirmed(List<Answer> asked) {
+        return leading().group().confirmed().thenApplyAsync(_ -> asked);
     }
 
     private CoordinatorNode.Running leading() {

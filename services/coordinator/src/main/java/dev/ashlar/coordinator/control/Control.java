@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -49,8 +50,8 @@ import dev.ashlar.raft.GroupStatus;
  * Controller of the cluster, active on the leading coordinator.
  *
  * <ol>
- *   <li>It serves stores only while it holds the lease. Its state is then the newest, so the incarnation that it
- *       accepts is the highest (S5). A coordinator without the lease responds with {@code no_leader}.
+ *   <li>It serves stores only after a quorum has confirmed that it leads. Its state is then the newest, so the
+ *       incarnation that it accepts is the highest (S5). Any other coordinator responds with {@code no_leader}.
  *   <li>A registration is acknowledged once it is committed. A heartbeat is served from memory and writes nothing to the
  *       log. The response contains the view of the cluster only if the store does not have the current one ({@link
  *       NumberedView}).
@@ -529,6 +530,18 @@ public final class Control {
     public Seen seen() {
         Session leading = leading();
         return new Seen(initialized(), leading.observations().snapshot(), monotonicMs.getAsLong());
+    }
+
+    /**
+     * Blocks until a quorum has confirmed that this coordinator leads, and otherwise throws an {@link ApiException}. An
+     * action outside the log needs that, since nothing else stops a coordinator that was replaced.
+     */
+    public void awaitConfirmation() throws InterruptedException {
+        try {
+            group.confirmed().get();
+        } catch (ExecutionException notLeading) {
+            throw (ApiException) notLeading.getCause();
+        }
     }
 
     /** The observations of this coordinator; empty when it does not lead. */

@@ -51,6 +51,7 @@ public final class ClusterGroup implements AutoCloseable {
     private final Journal journal;
     private final StateCodec codec = new StateCodec();
     private final int replicationFactor;
+    private final long electionMs;
     private volatile Seen seen = new Seen(ClusterState.EMPTY, ClusterState.EMPTY);
 
     /** A replicated state, and the same state with this coordinator's own replication factor. */
@@ -62,7 +63,9 @@ public final class ClusterGroup implements AutoCloseable {
             ClusterStateMachine machine,
             ReplicatedGroup group,
             Journal journal,
-            int replicationFactor) {
+            int replicationFactor,
+            long electionMs) {
+        this.electionMs = electionMs;
         this.host = host;
         this.resources = resources;
         this.machine = machine;
@@ -79,13 +82,14 @@ public final class ClusterGroup implements AutoCloseable {
      * @throws IOException when the log or the state cannot be used; the message says why and what to do
      */
     public static ClusterGroup start(
-            RaftHost host, Path dataDir, Member local, List<Member> voters, int replicationFactor) throws IOException {
+            RaftHost host, Path dataDir, Member local, List<Member> voters, int replicationFactor, long electionMs)
+            throws IOException {
         RocksResources resources = new RocksResources(RocksResources.Budget.of(BLOCK_CACHE_BYTES, MEMTABLE_BYTES));
         try {
             Journal journal = new Journal();
             ClusterStateMachine machine = new ClusterStateMachine(resources, dataDir.resolve("state"), journal);
             ReplicatedGroup group = host.start(GROUP_ID, local, voters, List.of(), machine);
-            return new ClusterGroup(host, resources, machine, group, journal, replicationFactor);
+            return new ClusterGroup(host, resources, machine, group, journal, replicationFactor, electionMs);
         } catch (IOException | RuntimeException e) {
             host.close();
             resources.close();
@@ -115,9 +119,30 @@ public final class ClusterGroup implements AutoCloseable {
         return group.status();
     }
 
-    /** Whether this replica leads and holds the lease: {@link #state()} then has every acknowledged change. */
+    /**
+     * Whether this replica leads, as far as it knows, and a quorum has responded within the election timeout. It may
+     * have been replaced since, so a response that needs the newest {@link #state()} waits for {@link #confirmed}.
+     */
     public boolean leads() {
-        return group.leaseValid(Scope.NONE);
+        return group.servingTerm() != 0 && group.stalenessMs() < electionMs;
+    }
+
+    /**
+     * Completes when a quorum has confirmed, after this call, that this replica leads. {@link #state()} then has every
+     * acknowledged change. Otherwise it fails with {@code no_leader}. Completes on any thread, which must not block.
+     */
+    public CompletableFuture<Void> confirmed() {
+        CompletableFuture<Boolean> leads = new CompletableFuture<>();
+        if (leads()) {
+            group.readBarrier(Scope.NONE, () -> leads.complete(group.servingTerm() != 0), _ -> leads.complete(false));
+        } else {
+            leads.complete(false);
+        }
+        return leads.completeOnTimeout(false, electionMs, TimeUnit.MILLISECONDS).thenAccept(isConfirmed -> {
+            if (!isConfirmed) {
+                throw new ApiException(ErrorCode.NO_LEADER, "this coordinator is not the leader", 500);
+            }
+        });
     }
 
     /** The node id of the leader that this replica knows of. */

@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.http;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
@@ -37,9 +38,11 @@ public class InternalResource {
     private final CoordinatorNode node;
     private final StopQuestions stops;
     private final ClusterAnswer cluster;
+    private final LeaderRelay leader;
 
     @Inject
-    InternalResource(CoordinatorNode node, StopQuestions stops, ClusterAnswer cluster) {
+    InternalResource(CoordinatorNode node, StopQuestions stops, ClusterAnswer cluster, LeaderRelay leader) {
+        this.leader = leader;
         this.cluster = cluster;
         this.node = node;
         this.stops = stops;
@@ -58,14 +61,18 @@ public class InternalResource {
     @Path("/stores/register")
     public CompletionStage<RegisterResponse> register(RegisterRequest request) {
         RegisterRequest valid = Checks.valid(request);
-        return control().register(valid);
+        return leader.asLeader(() -> control().register(valid));
     }
 
     /** A store is alive; the answer has the map and its orders. */
     @POST
     @Path("/stores/heartbeat")
-    public HeartbeatResponse heartbeat(HeartbeatRequest beat) {
+    public CompletionStage<HeartbeatResponse> heartbeat(HeartbeatRequest beat) {
         HeartbeatRequest valid = Checks.valid(beat);
+        return leader.asLeader(() -> CompletableFuture.completedStage(respondTo(valid)));
+    }
+
+    private HeartbeatResponse respondTo(HeartbeatRequest valid) {
         // Before the map is read: a store must never hear that the cluster has formed, and lack its shards.
         SeedState seeding = control().seeding();
         return control()
@@ -80,14 +87,17 @@ public class InternalResource {
     @POST
     @Path("/stores/{name}/decommission")
     public CompletionStage<AdminAnswer> decommission(@PathParam("name") String name) {
-        return new AdminCommands(control(), System::currentTimeMillis).scaleIn(Checks.name("the store", name));
+        String store = Checks.name("the store", name);
+        return leader.asLeader(() -> new AdminCommands(control(), System::currentTimeMillis).scaleIn(store));
     }
 
     /** A store was told to stop, and asks whether the others can spare it. It stops after a yes. */
     @POST
     @Path("/stores/{name}/stop")
-    public GateAnswer stopStore(@PathParam("name") String name, StopRequest process) {
-        return stops.store(Checks.name("the store", name), Checks.valid(process));
+    public CompletionStage<GateAnswer> stopStore(@PathParam("name") String name, StopRequest process) {
+        String store = Checks.name("the store", name);
+        StopRequest valid = Checks.valid(process);
+        return leader.asLeader(() -> CompletableFuture.completedStage(stops.store(store, valid)));
     }
 
     /** Another coordinator was told to stop, and asks the same. */

@@ -11,6 +11,7 @@ import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.Response;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -30,7 +31,7 @@ import dev.ashlar.coordinator.relay.Relay;
  * Answers what only the leading coordinator can answer, on any coordinator.
  *
  * <ol>
- *   <li>This one leads: it answers itself.
+ *   <li>This one leads: it answers itself, once a quorum has confirmed that.
  *   <li>Another one does: the request goes there once, and its answer comes back unchanged.
  *   <li>Nobody is known to lead, or the request was sent on before: {@code no_leader}. {@link Relay} has the other
  *       failures.
@@ -71,16 +72,39 @@ public class LeaderRelay {
             throw noLeader("the coordinators' group is not formed yet: " + node.waitingFor());
         }
         if (running.get().group().leads()) {
-            return here.get();
+            return asLeader(here);
         }
         return send(request, TIMEOUT_MS).map(LeaderRelay::relayed).toCompletionStage();
     }
 
     /**
+     * Responds after a quorum has confirmed that this coordinator leads, and otherwise fails with {@code no_leader}.
+     * Called on an event loop, where {@code here} runs too.
+     */
+    <T> CompletionStage<T> asLeader(Supplier<CompletionStage<T>> here) {
+        CoordinatorNode.Running running = node.running()
+                .orElseThrow(() -> noLeader("the coordinators' group is not formed yet: " + node.waitingFor()));
+        Context context = Vertx.currentContext();
+        return running.group()
+                .confirmed()
+                .thenComposeAsync(_ -> here.get(), task -> context.runOnContext(_ -> task.run()));
+    }
+
+    /**
      * The leader's view of the cluster; empty when this coordinator leads, and when the leader is unknown or does not
-     * respond. Never fails.
+     * respond. Never fails. A coordinator that believes to lead first asks a quorum, from which it learns of a successor.
      */
     Future<Optional<ClusterView>> view(String forwarded, boolean timeline) {
+        if (node.running().filter(running -> running.group().leads()).isEmpty()) {
+            return viewOfOther(forwarded, timeline);
+        }
+        return Future.fromCompletionStage(node.running().orElseThrow().group().confirmed(), Vertx.currentContext())
+                .transform(confirmed -> confirmed.succeeded()
+                        ? Future.succeededFuture(Optional.empty())
+                        : viewOfOther(forwarded, timeline));
+    }
+
+    private Future<Optional<ClusterView>> viewOfOther(String forwarded, boolean timeline) {
         return send(
                         new Request(HttpMethod.GET, "/v1/cluster?timeline=" + timeline, new byte[0], "", forwarded),
                         VIEW_TIMEOUT_MS)

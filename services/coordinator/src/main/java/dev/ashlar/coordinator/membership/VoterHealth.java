@@ -15,7 +15,7 @@ import dev.ashlar.common.cluster.MemberProgress;
  * @param reason continues a sentence about the voter, such as "has a full disk"; empty when the voter is healthy
  */
 public record VoterHealth(Grade grade, Cause cause, String reason) {
-    /** Twice the default election timeout, and well below the timeout of a write. */
+    /** At least twice the default election timeout, and well below the timeout of a write. */
     public static final long TIMELY_MS = 3_000;
 
     /** Age of an unstored entry from which a voter is stalled rather than slow. */

@@ -138,6 +138,7 @@ public final class ConditionLoop {
         // A StatefulSet without pods has replaced the one that started this process.
         Optional<JsonNode> own = resources.get(path).filter(set -> !OwnStatefulSet.ownsNoPod(set));
         Optional<JsonNode> stores = kubernetes.stores();
+        control.awaitConfirmation();
         if (own.isEmpty() || replicas(own.get()) == 0 || stores.isEmpty()) {
             rule = Optional.empty();
             warning = Optional.empty();

@@ -134,6 +134,8 @@ public final class RolloutLoop {
                 awaitFirstRead();
             }
             Optional<JsonNode> found = stores(kubernetes, cluster);
+            // After the read, so that each later change by a successor makes this coordinator's patch conflict.
+            control.awaitConfirmation();
             isToldToWait = found.map(
                             set -> "true".equals(Resources.annotations(set).get(AWAIT_RESTORE)))
                     .orElse(isToldToWait);
@@ -281,6 +283,7 @@ public final class RolloutLoop {
                 || plan.partition() != set.partition()
                 || plan.delete().isPresent()
                 || (!figures.equals(stored) && control.nowMs() - writtenMs >= FIGURES_EVERY_MS)) {
+            control.awaitConfirmation();
             written = kubernetes.write(object, plan, figures);
             writtenMs = control.nowMs();
         }

@@ -105,6 +105,6 @@ class ClusterGroupTest {
                     }
                     return result;
                 });
-        return ClusterGroup.start(recording, data, SELF, List.of(SELF), 3);
+        return ClusterGroup.start(recording, data, SELF, List.of(SELF), 3, 1_500);
     }
 }

@@ -210,16 +210,13 @@ class CallsAndResultsTest {
         store.answers(200, HELD.formatted(7))
                 .answers(200, HELD.formatted(7))
                 .answers(200, HELD.formatted(7))
-                .answers(200, HELD.formatted(9))
-                .answers(204, "");
+                .answers(200, HELD.formatted(9));
         CountDownLatch lost = new CountDownLatch(1);
         HeldLock lock = client.lock("{j}lock", Duration.ofSeconds(6), Duration.ZERO)
                 .orElseThrow()
                 .keep(lost::countDown);
         assertThat(lost.await(30, TimeUnit.SECONDS)).isTrue();
-        assertThat(store.asked)
-                .extracting(ScriptedStore.Asked::method)
-                .containsExactly("POST", "POST", "POST", "POST", "DELETE");
+        assertThat(store.asked).extracting(ScriptedStore.Asked::method).containsExactly("POST", "POST", "POST", "POST");
         assertThat(store.asked).allMatch(asked -> asked.body().contains(lock.owner()));
     }
 
@@ -234,10 +231,10 @@ class CallsAndResultsTest {
 
     @Test
     void aRenewalUnderAnotherTokenWasTooLate() {
-        store.answers(200, HELD.formatted(7)).answers(200, HELD.formatted(9)).answers(204, "");
+        store.answers(200, HELD.formatted(7)).answers(200, HELD.formatted(9));
         HeldLock lock = client.lock("{j}lock", TTL, Duration.ZERO).orElseThrow();
         assertThat(lock.renew()).isFalse();
-        assertThat(last().method()).isEqualTo("DELETE");
+        assertThat(store.asked).extracting(ScriptedStore.Asked::method).containsExactly("POST", "POST");
     }
 
     @Test

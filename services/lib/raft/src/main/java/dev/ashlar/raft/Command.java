@@ -9,6 +9,9 @@ package dev.ashlar.raft;
  * {@link #failed}.
  */
 public interface Command {
+    /** The {@link #term} of a command that any leader may append. */
+    int ANY_TERM = -1;
+
     /** The replicated content. Must not change after submission. */
     byte[] bytes();
 
@@ -24,6 +27,15 @@ public interface Command {
     /** The tenant whose share of the log this command uses: in a store, the number of its keyspace. */
     default int tenant() {
         return 0;
+    }
+
+    /**
+     * The only term in which this command may be appended: the {@link ReplicatedGroup#servingTerm} in which the
+     * submitter checked it against the local state. The commit of the command then confirms that check, without a read
+     * barrier.
+     */
+    default int term() {
+        return ANY_TERM;
     }
 
     default Priority priority() {

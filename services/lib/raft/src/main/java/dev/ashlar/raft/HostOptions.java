@@ -14,15 +14,13 @@ import java.util.function.Function;
  * @param peerPort port to bind, 0 for any free port
  * @param addresses returns {@code host:port} of a node id, or an empty string while the address is unknown
  * @param heartbeatMs interval of a leader's heartbeats, in milliseconds
- * @param electionMs election timeout: how long followers wait for a silent leader, in milliseconds; the lease is at most
- *     0.8 of it
+ * @param electionMs election timeout: how long followers wait for a silent leader, in milliseconds
  * @param segmentBytes size of a preallocated log segment
  * @param cacheBytes bytes of log entry payloads kept in memory; older payloads are read from the log again
  * @param minFreeBytes free disk space below which the log accepts no new entries
  * @param security security of the connections between peers
  * @param keepsReserve whether the log keeps applied entries for an archiver
- * @param fastFailover whether leaders hold a short lease, so that followers can replace a crashed one early. That lease
- *     lapses between the heartbeats of an idle group
+ * @param fastFailover whether followers replace a leader early when it accepts no connections
  */
 public record HostOptions(
         String clusterId,

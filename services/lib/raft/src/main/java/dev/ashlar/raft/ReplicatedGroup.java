@@ -30,19 +30,14 @@ public interface ReplicatedGroup {
     boolean isLeaderSilent();
 
     /**
-     * Whether this replica is the leader, holds a valid lease, and shows every committed write to a {@link Scope}. A
-     * local read of that scope is then linearizable (S2). Costs a few volatile reads and one clock read. Frequent
-     * calls keep a short lease renewed.
+     * The term in which this replica leads and has applied the entries of all earlier terms, otherwise 0. The replica
+     * may have been replaced without knowing it: only a {@link #readBarrier}, or the commit of a command that is bound
+     * to this {@linkplain Command#term term}, rules that out.
      */
-    boolean leaseValid(int scope);
-
-    /** {@link #leaseValid(int)} for the whole state. */
-    default boolean leaseValid() {
-        return leaseValid(Scope.ALL);
-    }
+    int servingTerm();
 
     /**
-     * Prepares a linearizable read (read index). A leader confirms its leadership with a majority; a follower asks the
+     * Prepares a linearizable read (read index). A leader confirms its leadership with a quorum; a follower asks the
      * leader what is committed. Then calls {@code ready} on the engine thread as soon as the local state contains every
      * write to the scope committed before this call, or {@code failed}: another replica must be asked.
      */
@@ -55,12 +50,13 @@ public interface ReplicatedGroup {
 
     /**
      * Upper bound on the staleness of a {@link Scope} in milliseconds: the time since which a write may be missing that was
-     * acknowledged, or that another replica has shown. 0 on a leader with a lease that shows every committed write to the scope,
+     * acknowledged, or that another replica has shown. On a leader it counts from the last request that a quorum
+     * has responded to.
      * {@link Long#MAX_VALUE} before the replica has heard from a leader.
      */
     long stalenessMs(int scope);
 
-    /** The staleness for acknowledged writes alone. A leader acknowledges only what it shows, so with a lease this is 0. */
+    /** The staleness for acknowledged writes alone. A leader acknowledges only what it shows. */
     default long stalenessMs() {
         return stalenessMs(Scope.NONE);
     }

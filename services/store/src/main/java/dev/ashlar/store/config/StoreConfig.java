@@ -104,10 +104,10 @@ public interface StoreConfig {
     long heartbeatMs();
 
     /** Election timeout: time without a heartbeat after which followers elect a new leader, in milliseconds. */
-    @WithDefault("1500")
+    @WithDefault("1250")
     long electionMs();
 
-    /** Whether a leader holds a short lease, so that followers replace it early when it accepts no connections. */
+    /** Whether followers replace a leader at once when it accepts no connections. */
     @WithDefault("true")
     boolean fastFailover();
 

@@ -158,17 +158,13 @@ class PlainRequests implements Shortcut.FastPath {
         }
 
         void run() {
-            if (replica.group().leaseValid(KeyspaceRef.KEY_TABLE.tenant())) {
-                read();
-            } else {
-                Barrier barrier = new Barrier();
-                inContext(() -> deadlines.add(barrier, beganNanos));
-                replica.group()
-                        .readBarrier(
-                                KeyspaceRef.KEY_TABLE.tenant(),
-                                () -> barrier.end(this::read),
-                                failure -> barrier.end(this::fallBack));
-            }
+            Barrier barrier = new Barrier();
+            inContext(() -> deadlines.add(barrier, beganNanos));
+            replica.group()
+                    .readBarrier(
+                            KeyspaceRef.KEY_TABLE.tenant(),
+                            () -> barrier.end(this::read),
+                            failure -> barrier.end(this::fallBack));
         }
 
         /**

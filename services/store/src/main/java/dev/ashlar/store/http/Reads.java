@@ -38,8 +38,7 @@ import dev.ashlar.store.replica.Replicas;
  * Serves reads from the local replica, or forwards them to the leader.
  *
  * <ol>
- *   <li>A leader with a valid lease serves a linearizable read at once, on the event loop.
- *   <li>A leader without a lease first confirms its leadership with a quorum (read index).
+ *   <li>A leader first confirms its leadership with a quorum (read index).
  *   <li>A voting follower gets the read index from the leader, and then reads locally. It forwards the read if that
  *       fails, or if the key has a TTL, since only the leader has the clock against which keys expire.
  *   <li>Any other store forwards the read.
@@ -173,9 +172,6 @@ public class Reads {
                 stale(read, replica, ageMs);
                 return Optional.of(Future.succeededFuture(true));
             }
-        }
-        if (replica.group().leaseValid(read.scope())) {
-            return Optional.of(Future.succeededFuture(serveAsLeader(read, replica)));
         }
         if (replica.leads()) {
             return Optional.of(afterBarrier(read, replica, () -> serveAsLeader(read, replica)));

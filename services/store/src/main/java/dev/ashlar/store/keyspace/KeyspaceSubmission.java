@@ -37,12 +37,17 @@ public final class KeyspaceSubmission implements Command {
     private final KeyspaceCommand command;
 
     private final byte[] bytes;
+    private final int term;
     private final Callback callback;
     private long appliedNanos;
 
     public KeyspaceSubmission(KeyspaceCommand command, Callback callback) {
+        this(command, ANY_TERM, callback);
+    }
 
+    public KeyspaceSubmission(KeyspaceCommand command, int term, Callback callback) {
         this.command = command;
+        this.term = term;
         this.callback = callback;
         this.bytes = encode(command);
     }
@@ -82,6 +87,11 @@ public final class KeyspaceSubmission implements Command {
     @Override
     public byte[] bytes() {
         return bytes;
+    }
+
+    @Override
+    public int term() {
+        return term;
     }
 
     @Override

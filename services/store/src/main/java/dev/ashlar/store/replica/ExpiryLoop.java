@@ -131,8 +131,7 @@ public class ExpiryLoop {
 
     /**
      * Whether a replica leads and knows the shard's time. A leader that was just elected may not have replayed its log, and
-     * then does not. A lease is not required: a leader that was replaced commits nothing, and a leader whose transfer failed
-     * has no lease for a while.
+     * then does not. It needs no read barrier, since a leader that was replaced commits nothing.
      */
     public static boolean knowsItsTime(Replica replica) {
         return replica.leads() && replica.group().stalenessMs() != Long.MAX_VALUE;

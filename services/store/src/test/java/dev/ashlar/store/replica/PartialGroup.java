@@ -29,8 +29,8 @@ public interface PartialGroup extends ReplicatedGroup {
     }
 
     @Override
-    default boolean leaseValid(int scope) {
-        return false;
+    default int servingTerm() {
+        return 0;
     }
 
     @Override

@@ -40,8 +40,8 @@ enum Admission {
     VOTE_RESPONSE(Terms.NONE, Terms.SAME_OR_NEWER, Terms.NONE, Terms.NONE),
     TRANSFER(Terms.NONE, Terms.NONE, Terms.SAME, Terms.NONE),
 
-    RENEWAL_REQUEST(Terms.NONE, Terms.NONE, Terms.SAME, Terms.SAME),
-    RENEWAL_RESPONSE(Terms.SAME, Terms.NONE, Terms.NONE, Terms.NONE),
+    CONFIRMATION_REQUEST(Terms.NONE, Terms.NONE, Terms.SAME, Terms.SAME),
+    CONFIRMATION_RESPONSE(Terms.SAME, Terms.NONE, Terms.NONE, Terms.NONE),
 
     /** Reads wait for the response, or the refusal, also after a change of role or term. */
     READ_INDEX(Terms.ANY, Terms.ANY, Terms.ANY, Terms.ANY);
@@ -79,7 +79,7 @@ enum Admission {
             case VoteRequest _ -> VOTE_REQUEST;
             case VoteResponse _ -> VOTE_RESPONSE;
             case TriggerLeaderElectionRequest _ -> TRANSFER;
-            case LeaseRenewal renewal -> renewal.isResponse() ? RENEWAL_RESPONSE : RENEWAL_REQUEST;
+            case LeaseRenewal renewal -> renewal.isResponse() ? CONFIRMATION_RESPONSE : CONFIRMATION_REQUEST;
             case ReadIndex _ -> READ_INDEX;
             default -> throw new IllegalArgumentException("the admission table has no row for " + message.getClass());
         };
@@ -104,10 +104,10 @@ enum Admission {
 
     /**
      * Whether a message may echo this time, 0 for none. A time in the future is from another machine's clock, and
-     * must not reach the {@link Lease} (S2).
+     * would make the leader seem fresh for ever. {@link Confirmations} checks the echo of its own stamps.
      */
     boolean admitsEcho(long echoNanos, long nowNanos) {
-        boolean supportsLease = this == APPEND_SUCCESS || this == APPEND_REFUSAL || this == RENEWAL_RESPONSE;
-        return !supportsLease || echoNanos == 0 || echoNanos - nowNanos <= 0;
+        boolean boundsStaleness = this == APPEND_SUCCESS || this == APPEND_REFUSAL;
+        return !boundsStaleness || echoNanos == 0 || echoNanos - nowNanos <= 0;
     }
 }

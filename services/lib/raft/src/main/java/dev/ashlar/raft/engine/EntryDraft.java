@@ -44,6 +44,16 @@ final class EntryDraft {
         origins.add(next.command);
     }
 
+    /** Whether all commands may be appended in a term ({@link Command#term}). */
+    boolean isValidIn(int term) {
+        for (Queued queued : chosen) {
+            if (queued.command.term() != Command.ANY_TERM && queued.command.term() != term) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     boolean isEmpty() {
         return chosen.isEmpty();
     }

@@ -1,6 +1,8 @@
 package dev.ashlar.raft.engine;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftRole;
@@ -16,10 +18,11 @@ import dev.ashlar.raft.wire.Endpoint;
  * A follower's early election when its leader is unreachable. A crashed process refuses the next dial. A lost machine
  * refuses nothing, so the follower probes it when a heartbeat is late.
  *
- * <p>A failed dial or probe proves nothing, since firewalls and proxies stop connections to live processes too. Safety
- * rests on time alone (S2): the leader has stated that its {@link Lease} relies only on the short {@link VotePromise},
- * and that promise has run out since the leader's last request. The follower then acts as after a whole election
- * timeout.
+ * <p>The follower then acts as after a whole election timeout. A failed dial or probe proves nothing, since firewalls and
+ * proxies stop connections to live processes too. That is safe, because {@link Confirmations} needs no time. It deposes
+ * no leader that a majority can reach, because each voter refuses candidates until its own dial or probe has failed.
+ *
+ * <p>A leader of 0.7.0 serves reads under a lease, so its followers first wait for their short {@link VotePromise} (S2).
  *
  * <p>Engine thread only, except for {@link #isLeaderSilent}.
  */
@@ -33,7 +36,14 @@ final class FastFailover {
     private final long promiseNanos;
 
     private volatile long heardNanos;
-    private boolean leaderHasShortLease;
+    private boolean leaderAllows;
+
+    /** Time after the leader's last request for which its lease may last. */
+    private long leaseNanos;
+
+    /** For each candidate, the handling of its request for a pre-vote, if that came after the leader's last request. */
+    private final Map<RaftEndpoint, Runnable> earlyPreVotes = new LinkedHashMap<>();
+
     private long skippedNanos;
     private int loggedTerm;
     private boolean isProbeScheduled;
@@ -47,18 +57,30 @@ final class FastFailover {
         this.heardNanos = engine.clockNanos();
     }
 
-    /** Records a leader's request, whose response may support a lease. */
+    /** Records a leader's request. */
     void heard(RaftMessage request, PeerPromise ofLeader) {
         if (request.getTerm() >= group.node().state().term()) {
             heardNanos = engine.now();
-            leaderHasShortLease = ofLeader.shortLease();
+            leaderAllows = ofLeader.shortLease();
+            leaseNanos = ofLeader.holdsLease() ? promiseNanos : 0;
+            earlyPreVotes.clear();
             scheduleProbe();
+        }
+    }
+
+    /**
+     * Keeps a request for a pre-vote that this follower refuses for its leader's sake. Voters notice a crash at
+     * slightly different times, and the candidate would repeat its request only after a heartbeat period.
+     */
+    void preVoteRequested(RaftEndpoint candidate, Runnable handleAgain) {
+        if (group.elections().followsLeader()) {
+            earlyPreVotes.put(candidate, handleAgain);
         }
     }
 
     /** Probes the leader's machine once, unless another request arrives in time. */
     private void scheduleProbe() {
-        if (isProbeScheduled || !leaderHasShortLease) {
+        if (isProbeScheduled || !leaderAllows) {
             return;
         }
         isProbeScheduled = true;
@@ -86,13 +108,13 @@ final class FastFailover {
     /** Called after each failed dial to a peer, and each failed probe. */
     void unreachable(String nodeId) {
         RaftEndpoint leader = group.node().state().leader();
-        if (!leaderHasShortLease
+        if (!leaderAllows
                 || leader == null
                 || !Endpoint.memberOf(leader).nodeId().equals(nodeId)) {
             return;
         }
         long heard = heardNanos;
-        engine.schedule(Math.max(0, heard + promiseNanos - engine.now()), () -> {
+        engine.schedule(Math.max(0, heard + leaseNanos - engine.now()), () -> {
             if (heardNanos == heard
                     && !group.isStopped()
                     && leader.equals(group.node().state().leader())) {
@@ -114,9 +136,12 @@ final class FastFailover {
         engine.touch(group);
         skippedNanos += timing.electionTimeoutNanos();
         group.node().leader(null);
-        // The first voter gives the others time to abandon the leader too. The rest follow one by one, without a split
-        // vote.
-        engine.schedule(promiseNanos / 10 + rank(raft, leader) * promiseNanos / 5, () -> {
+        List<Runnable> refused = List.copyOf(earlyPreVotes.values());
+        earlyPreVotes.clear();
+        refused.forEach(Runnable::run);
+        // The voters stand one by one, without a split vote. After a lease, the first one lets the others' promises
+        // end.
+        engine.schedule(leaseNanos / 10 + rank(raft, leader) * promiseNanos / 5, () -> {
             if (!group.isStopped()
                     && raft.term() == term
                     && raft.role() == RaftRole.FOLLOWER

@@ -20,8 +20,8 @@ import dev.ashlar.raft.wire.ReadIndex;
  *   <li>The follower asks the leader for its commit index. One question covers all reads that wait when it leaves, at
  *       the end of a turn. Later reads wait for the next question: the answer may lack writes that were acknowledged
  *       before they began (S2).
- *   <li>The leader answers while its lease is valid, or after a majority has confirmed it. Its commit index then covers
- *       every acknowledged write.
+ *   <li>The leader answers after a quorum has confirmed it. Its commit index then covers every acknowledged write. The
+ *       question itself is the follower's confirmation, so with three voters the leader answers at once.
  *   <li>The follower applies its log up to that index, and the reads continue as soon as the state shows it.
  *   <li>Reads fail when the leader cannot be asked, does not answer within {@link #ANSWER_NANOS}, or when this state
  *       does not reach the index within {@link #STATE_NANOS}. Then all reads fail at once for {@link #PAUSE_NANOS}: the
@@ -48,6 +48,7 @@ final class FollowerReads {
     private Optional<Round> round = Optional.empty();
     private boolean watching;
     private long pausedUntilNanos;
+    private long askedNanos = Long.MIN_VALUE;
 
     private record Read(Runnable ready, Consumer<Command.Failure> failed) {}
 
@@ -100,9 +101,11 @@ final class FollowerReads {
             return;
         }
         long now = engine.now();
-        round = Optional.of(new Round(waiting, now, 0, now + ANSWER_NANOS));
+        // The answer repeats this time, which must name one question even if the clock stands still.
+        askedNanos = Math.max(now, askedNanos + 1);
+        round = Optional.of(new Round(waiting, askedNanos, 0, now + ANSWER_NANOS));
         waiting = new ArrayList<>();
-        port.send(leader, new ReadIndex.Question(group.id(), group.node().getLocalEndpoint(), raft.term(), now));
+        port.send(leader, new ReadIndex.Question(group.id(), group.node().getLocalEndpoint(), raft.term(), askedNanos));
         watch();
     }
 
@@ -150,18 +153,14 @@ final class FollowerReads {
         port.execute(new CommitUpTo(group.node(), answer.index(), answer.term()));
     }
 
-    /** On the leader: answers a follower, or refuses when no majority confirms the leadership. */
+    /** On the leader: answers a follower, or refuses when no quorum confirms the leadership. */
     void asked(ReadIndex.Question question) {
-        if (group.leaseValid(Scope.NONE)) {
-            answer(question, group.node().state().commitIndex());
-        } else if (group.leads()) {
-            barriers.add(
-                    Scope.NONE,
-                    () -> answer(question, group.node().state().commitIndex()),
-                    failure -> answer(question, 0));
-        } else {
-            answer(question, 0);
-        }
+        boolean isOfThisTerm = question.term() == group.node().state().term();
+        barriers.add(
+                Scope.NONE,
+                isOfThisTerm ? Optional.of(question.sender()) : Optional.empty(),
+                () -> answer(question, group.node().state().commitIndex()),
+                failure -> answer(question, 0));
     }
 
     private void answer(ReadIndex.Question question, long index) {

@@ -1,7 +1,7 @@
 package dev.ashlar.raft.engine;
 
 /**
- * Staleness of a replica that holds no lease.
+ * Staleness of a follower or learner.
  *
  * <p>A leader's request contains the commit index at send time, and echoes the latest time of this replica's clock that
  * the leader has received. Once the replica has applied everything up to that index, its state contains every write

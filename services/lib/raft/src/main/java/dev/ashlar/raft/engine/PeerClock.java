@@ -8,7 +8,7 @@ final class PeerClock {
     private long newest;
     private long newestReceivedNanos;
 
-    /** An older time, or 0. When responses take longer than the lease, the newest is never confirmed. */
+    /** An older time, or 0. With more than four voters, or on a learner, the newest is never confirmed yet. */
     private long older;
 
     private long olderReceivedNanos;
@@ -22,12 +22,16 @@ final class PeerClock {
         }
     }
 
-    /** Returns a time at whose receipt this replica was certainly the only leader, or 0. */
-    long echo(Leadership leadership) {
-        if (!leadership.isConfirmed(olderReceivedNanos)) {
+    /**
+     * Returns a time at which this replica was certainly the only leader, or 0.
+     *
+     * @param confirmedNanos send time of the newest request that the rest of a quorum has responded to
+     */
+    long echo(long confirmedNanos) {
+        if (confirmedNanos < olderReceivedNanos) {
             return 0;
         }
-        long confirmed = leadership.isConfirmed(newestReceivedNanos) ? newest : older;
+        long confirmed = confirmedNanos >= newestReceivedNanos ? newest : older;
         older = newest;
         olderReceivedNanos = newestReceivedNanos;
         return confirmed;

@@ -55,9 +55,10 @@ final class Proposals {
     /**
      * Proposes as many entries as may be in flight. Must only be called on the leader.
      *
+     * @param term the leader's term
      * @param isCaughtUp whether the entries of earlier terms are visible; call again when they are
      */
-    void propose(boolean isCaughtUp) {
+    void propose(int term, boolean isCaughtUp) {
         while (queue.mayPropose()) {
             posted.set(false);
             if (engine.log().full()) {
@@ -68,7 +69,13 @@ final class Proposals {
             if (entry.isEmpty()) {
                 return;
             }
-            propose(entry);
+            if (entry.isValidIn(term)) {
+                propose(entry);
+            } else {
+                // This needs a change of leaders during a submission, so the other commands may as well be retried.
+                queue.completed(entry);
+                entry.batch().origins().forEach(command -> command.failed(Command.Failure.NOT_LEADER));
+            }
         }
         // The end of an entry in flight checks the queue again.
         posted.set(true);

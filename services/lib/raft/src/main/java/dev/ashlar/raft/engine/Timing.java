@@ -67,7 +67,7 @@ final class Timing {
         return heartbeatMs * 1_000_000;
     }
 
-    /** The election timeout: how long a follower that heard from its leader refuses to vote. Leases rely on it. */
+    /** The election timeout: how long a follower that heard from its leader refuses to vote. */
     long electionTimeoutNanos() {
         return electionMs / heartbeatMs * heartbeatMs * 1_000_000;
     }

@@ -18,8 +18,7 @@ import org.slf4j.LoggerFactory;
  *       of peers were not received meanwhile, so this time does not count as their silence. {@link #awakeNanos} omits
  *       it, except for a bounded part of each delay. Without that part, the clock of a process whose turns are always
  *       late would almost stand still, and a voter that is merely busy would keep following a dead leader. The clock
- *       never runs faster than real time, so it may measure how long a vote is refused, and must not measure how long a
- *       lease is valid (S2).
+ *       never runs faster than real time, so it may measure how long a vote is refused.
  * </ol>
  *
  * <p>Times are on the engine's clock. {@link #slowTurns}, {@link #longestNanos} and {@link #silenceNanos} are called

@@ -14,27 +14,27 @@ import dev.ashlar.raft.transport.PeerPromise;
 
 /**
  * The time for which the voters of this process withhold their votes after a request of their leader. Peers learn it in
- * the handshake, and a leader's {@link Lease} relies on it (S2).
+ * the handshake, and the lease of a leader of 0.7.0 relies on it (S2). Leaders of this version hold no lease.
  *
  * <p>A promise outlives its process, and the next process may have a shorter election timeout. So the data directory
  * records a promise before it is made. No file stands for the default.
  *
  * @param nanos the promise of this process: its election timeout, or less if that could not be recorded
  * @param inheritedNanos the longest promise of an earlier process that may still be running at the start
- * @param shortLease whether the leaders of this process rely only on the {@linkplain #shortNanos short promise}
+ * @param fastFailover whether followers may replace the leaders of this process by a {@link FastFailover}
  */
-record VotePromise(Path file, long nanos, long inheritedNanos, boolean shortLease) {
-    /** The default election timeout. A data directory without the file has made no longer promise. */
+record VotePromise(Path file, long nanos, long inheritedNanos, boolean fastFailover) {
+    /** The longest promise that a process may have made in a data directory without the file. */
     static final long DEFAULT_NANOS = 1_500_000_000L;
 
     private static final Logger LOG = LoggerFactory.getLogger(VotePromise.class);
 
-    static VotePromise open(Path dataDir, Timing timing, boolean shortLease) throws IOException {
+    static VotePromise open(Path dataDir, Timing timing, boolean fastFailover) throws IOException {
         Path file = dataDir.resolve("vote-promise");
         long inherited = read(file);
         long wanted = timing.electionTimeoutNanos();
         return new VotePromise(
-                file, wanted <= inherited || write(file, wanted) ? wanted : inherited, inherited, shortLease);
+                file, wanted <= inherited || write(file, wanted) ? wanted : inherited, inherited, fastFailover);
     }
 
     /** The part of a promise that also holds in a {@link FastFailover}: 200 ms of 1.5 s. Peers rely on this ratio. */
@@ -43,7 +43,7 @@ record VotePromise(Path file, long nanos, long inheritedNanos, boolean shortLeas
     }
 
     PeerPromise stated() {
-        return new PeerPromise(nanos, shortLease);
+        return new PeerPromise(nanos, fastFailover, false);
     }
 
     /** Spares the next process the wait for the inherited promise, which must have expired. Blocks on the disk. */

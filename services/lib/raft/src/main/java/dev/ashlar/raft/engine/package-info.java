@@ -9,8 +9,7 @@
  *       durable. A message that confirms something (an accepted entry, a vote, any new term) waits until that sync has
  *       completed. Append requests leave before the leader's own sync; the leader counts its own copy only after its
  *       sync.
- *   <li>The leader's lease is calculated from the send times that a majority's responses echo. A restarted voter stays
- *       out of elections until any lease that it may have granted has expired (S2).
+ *   <li>A quorum confirms each linearizable read, without a clock ({@link dev.ashlar.raft.engine.Confirmations}).
  *   <li>{@link dev.ashlar.raft.engine.Admission} says which messages reach MicroRaft, and
  *       {@link dev.ashlar.raft.engine.Eligibility} whether a replica may campaign or vote.
  *   <li>Turns also continue while the apply thread applies a heavy entry ({@link dev.ashlar.raft.engine.Applier}).

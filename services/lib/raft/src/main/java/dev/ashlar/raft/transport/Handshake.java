@@ -14,7 +14,10 @@ final class Handshake {
     /** Major protocol version. A peer with another one is refused. */
     static final int MAJOR = 1;
     /** Minor protocol version. A newer one may append fields, and sends new messages only to peers that know them. */
-    static final int MINOR = 4;
+    static final int MINOR = 5;
+
+    /** Last minor version whose leaders hold a lease. */
+    private static final int MINOR_WITH_LEASE = 4;
     /** Oldest minor version of a peer: that of the last release. */
     static final int MINOR_MIN = 4;
     /** Reason for the refusal of an old peer. Both sides log it, so it fits {@link TransportLimits#REASON_CHARS_MAX}. */
@@ -101,7 +104,8 @@ final class Handshake {
             String fromNodeId = getText(body);
             String toNodeId = getText(body);
             String proof = getText(body);
-            PeerPromise promise = new PeerPromise(body.getLong(), body.get() == 1);
+            int minor = ByteBuffer.wrap(message).getShort(MAGIC.length + 2) & 0xffff;
+            PeerPromise promise = new PeerPromise(body.getLong(), body.get() == 1, minor <= MINOR_WITH_LEASE);
             if (!body.hasRemaining()) {
                 // The sender was appended without a new minor version.
                 throw new ProtocolException(TOO_OLD);

@@ -59,6 +59,7 @@ final class OutboundPeer {
     private long backoffTimer;
     private long silentNanos;
     private long idleNanos;
+    private long upNanos;
 
     OutboundPeer(Local local, String nodeId, Runnable dialFailed) {
         this.dialFailed = dialFailed;
@@ -135,6 +136,7 @@ final class OutboundPeer {
         incarnation = accepted.incarnation();
         silentNanos = 0;
         idleNanos = 0;
+        upNanos = System.nanoTime();
         FrameReader answers = new FrameReader(new Pongs());
         socket.setWriteQueueMaxSize(TransportLimits.SOCKET_QUEUE_BYTES_MAX);
         socket.drainHandler(_ -> write());
@@ -208,6 +210,9 @@ final class OutboundPeer {
     }
 
     private void down(String reason) {
+        // The next dial shows whether a leader has crashed. Only a peer that closes each connection soon needs a pause.
+        boolean dialsAtOnce = state == State.UP
+                && System.nanoTime() - upNanos > local.timings().backoffMaxMs() * 1_000_000;
         state = State.BACKOFF;
         lastError = reason;
         socket = null;
@@ -217,7 +222,8 @@ final class OutboundPeer {
         if (local.logLimiter().allows(nodeId, System.nanoTime())) {
             LOG.info("no connection to {}: {}", nodeId, reason);
         }
-        long waitMs = backoff.nextMs(ThreadLocalRandom.current().nextDouble());
+        long waitMs =
+                dialsAtOnce ? 1 : backoff.nextMs(ThreadLocalRandom.current().nextDouble());
         backoffTimer = local.vertx().setTimer(waitMs, _ -> {
             if (state == State.BACKOFF) {
                 state = State.IDLE;

@@ -4,7 +4,7 @@
  * {@link dev.ashlar.raft.wire.Entry} is a log entry that can drop its payload and read it from the log again.
  *
  * <p>A frame starts with an envelope: format (1 byte), group (4), sending replica (8), receiving replica (8), send time
- * (8) and echoed send time (8). The times are for the leader lease, in nanoseconds of the sender's and the receiver's
+ * (8) and echoed send time (8). The times are for confirmations and staleness, in nanoseconds of the sender's and the receiver's
  * monotonic clock. Then follow the kind of message (1) and its fields in fixed width. Numbers are big-endian. Malformed
  * data causes a {@link dev.ashlar.raft.wire.WireException}; decoding never allocates more than the length of the frame.
  *

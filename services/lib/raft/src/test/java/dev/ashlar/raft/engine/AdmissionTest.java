@@ -36,16 +36,16 @@ class AdmissionTest {
 
     @ParameterizedTest
     @EnumSource
-    void noEchoFromTheFutureReachesTheLease(Admission kind) {
-        boolean supportsLease = Set.of(Admission.APPEND_SUCCESS, Admission.APPEND_REFUSAL, Admission.RENEWAL_RESPONSE)
-                .contains(kind);
+    void noEchoFromTheFutureBoundsTheStaleness(Admission kind) {
+        boolean boundsStaleness =
+                Set.of(Admission.APPEND_SUCCESS, Admission.APPEND_REFUSAL).contains(kind);
 
         // The monotonic clock may be negative, and may overflow.
         for (long now : new long[] {-1_000, 1_000, Long.MAX_VALUE}) {
             assertThat(kind.admitsEcho(0, now)).isTrue();
             assertThat(kind.admitsEcho(now - 1, now)).isTrue();
             assertThat(kind.admitsEcho(now, now)).isTrue();
-            assertThat(kind.admitsEcho(now + 1, now)).isEqualTo(!supportsLease);
+            assertThat(kind.admitsEcho(now + 1, now)).isEqualTo(!boundsStaleness);
         }
     }
 

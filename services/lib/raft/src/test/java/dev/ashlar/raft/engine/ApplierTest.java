@@ -40,9 +40,9 @@ class ApplierTest extends SimClusterTest {
         cluster.world.runFor(6 * SECOND);
 
         assertThat(outcomes).containsExactly("quiet read");
-        assertThat(leader.afterReads(0).leaseValid(quiet)).isTrue();
-        assertThat(leader.group(0).leaseValid(busy)).isFalse();
-        assertThat(leader.group(0).leaseValid(Scope.ALL)).isFalse();
+        assertThat(leader.servesRead(0, quiet)).isTrue();
+        assertThat(leader.servesRead(0, busy)).isFalse();
+        assertThat(leader.servesRead(0, Scope.ALL)).isFalse();
 
         cluster.nodes().forEach(node -> node.applyThread().hangs(false));
         cluster.world.runFor(SECOND);
@@ -61,13 +61,14 @@ class ApplierTest extends SimClusterTest {
         cluster.world.runFor(3 * SECOND);
 
         assertThat(leader.group(0).stalenessMs(busy)).isBetween(3_000L, 4_000L);
-        assertThat(leader.afterReads(0).stalenessMs(SimState.scopeOf(HEAVY + 1)))
-                .isZero();
+        assertThat(leader.servesRead(0, SimState.scopeOf(HEAVY + 1))).isTrue();
+        assertThat(leader.group(0).stalenessMs(SimState.scopeOf(HEAVY + 1))).isLessThan(12);
 
         leader.applyThread().hangs(false);
         cluster.world.runFor(SECOND);
 
-        assertThat(leader.afterReads(0).stalenessMs(busy)).isZero();
+        assertThat(leader.servesRead(0, busy)).isTrue();
+        assertThat(leader.group(0).stalenessMs(busy)).isLessThan(12);
     }
 
     @Test
@@ -96,7 +97,7 @@ class ApplierTest extends SimClusterTest {
         next.barrier(0, Scope.NONE, () -> outcomes.add("admitted"), outcomes::add);
         cluster.world.runFor(SECOND);
 
-        assertThat(next.group(0).leaseValid(Scope.NONE)).isFalse();
+        assertThat(next.group(0).servingTerm()).isZero();
         assertThat(outcomes).containsExactly(HEAVY);
 
         next.applyThread().hangs(false);

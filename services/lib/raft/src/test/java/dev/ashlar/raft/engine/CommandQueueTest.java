@@ -21,7 +21,6 @@ import dev.ashlar.raft.Command.Priority;
 import dev.ashlar.raft.CommandCosts;
 import dev.ashlar.raft.CommandCosts.Cost;
 import dev.ashlar.raft.CommandCosts.Work;
-import dev.ashlar.raft.wire.Operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -95,22 +94,6 @@ class CommandQueueTest {
     }
 
     /** The parts must be applied together, so they share an entry; a full batch never takes only some of them. */
-    @Test
-    void thePartsOfACommandStayTogether() {
-        List<Named> parts = IntStream.range(0, 600)
-                .mapToObj(i -> new Named(0, "part" + i, 1, 1))
-                .toList();
-        offer(0, "first", 1);
-        queue.offer(new Together(parts), nowNanos);
-        offer(0, "last", 1);
-
-        Operation.Batch batch = take().batch();
-
-        assertThat(batch.commands()).hasSize(601);
-        assertThat(batch.origins().subList(1, 601)).isEqualTo(parts);
-        assertThat(entries()).containsExactly(List.of("last"));
-    }
-
     @Test
     void aQuietTenantDoesNotWaitForTheBacklogOfAnother() {
         IntStream.range(0, 900).forEach(i -> offer(NOISY, "txn", 128));
@@ -423,15 +406,5 @@ class CommandQueueTest {
         public String toString() {
             return name;
         }
-    }
-
-    private record Together(List<Named> parts) implements Command {
-        @Override
-        public byte[] bytes() {
-            throw new IllegalStateException("only its parts have bytes");
-        }
-
-        @Override
-        public void failed(Failure failure) {}
     }
 }

@@ -60,7 +60,7 @@ class FaultHistoriesTest {
     /** Negative control: the leader serves a read while a follower already shows an entry that the leader does not. */
     @Test
     void aReadThatDoesNotWaitForTheApplyThreadIsCaught() {
-        assertCaught(5_000, cluster -> cluster.leaseReadsDoNotWait = true).hasMessageContaining("a read by lease");
+        assertCaught(5_000, cluster -> cluster.barriersDoNotWait = true).hasMessageContaining("a read of group");
     }
 
     @Test
@@ -86,7 +86,7 @@ class FaultHistoriesTest {
         cluster.reserve = seed % 2 == 1 ? LogReserve.ON : LogReserve.OFF;
         plant.accept(cluster);
         if (seed % 4 == 0) {
-            cluster.nodes().getFirst().shortLease = false;
+            cluster.nodes().getFirst().fastFailover = false;
         }
         try {
             cluster.startAll();

@@ -74,7 +74,7 @@ class FollowerReadsTest extends SimClusterTest {
     @Test
     void aReadIndexOfAFormerLeaderWouldBeCaught() {
         start(5);
-        cluster.leadersNeedNoLease = true;
+        cluster.leadersNeedNoQuorum = true;
         replaceLeaderBehindItsBack();
 
         cluster.read(0, follower);

@@ -51,15 +51,15 @@ class FullDiskOfAStateTest extends SimClusterTest {
         cluster.startAll();
         cluster.world.runFor(4 * SECOND);
         SimNode leader = cluster.leader(0).orElseThrow();
-        assertThat(leader.afterReads(0).leaseValid()).isTrue();
+        assertThat(leader.servesRead(0)).isTrue();
 
         leader.state(0).diskFull(true);
         cluster.submit(0);
         cluster.world.runFor(100 * MS);
-        assertThat(leader.group(0).leaseValid()).isFalse();
+        assertThat(leader.servesRead(0)).isFalse();
 
         leader.state(0).diskFull(false);
         cluster.world.runFor(200 * MS);
-        assertThat(leader.afterReads(0).leaseValid()).isTrue();
+        assertThat(leader.servesRead(0)).isTrue();
     }
 }

@@ -65,9 +65,7 @@ class FullDiskOfTheLogTest extends SimClusterTest {
         cluster.submit(0);
         for (int second = 0; second < 30; second++) {
             cluster.world.runFor(SECOND);
-            assertThat(leader.afterReads(0).leaseValid())
-                    .as("after %d s", second)
-                    .isTrue();
+            assertThat(leader.servesRead(0)).as("after %d s", second).isTrue();
         }
         List<String> told = new ArrayList<>();
         leader.barrier(0, () -> told.add("ready"), failure -> told.add("failed"));
@@ -92,7 +90,7 @@ class FullDiskOfTheLogTest extends SimClusterTest {
         full.submit(0, new SimCommand(Long.MAX_VALUE, () -> told.add("written"), failure -> told.add(failure.name())));
         cluster.world.runFor(SECOND);
         assertThat(told).containsExactlyInAnyOrder("ready", "DISK_FULL");
-        assertThat(full.afterReads(0).leaseValid()).isTrue();
+        assertThat(full.servesRead(0)).isTrue();
     }
 
     /** A node that leads no group, so that its restart causes no election. */

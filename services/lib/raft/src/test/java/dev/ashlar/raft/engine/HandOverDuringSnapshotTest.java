@@ -37,7 +37,7 @@ class HandOverDuringSnapshotTest extends SimScenarioTest {
         assertWrites(10);
         b.resume();
 
-        assertThat(b.holdsLease(0)).isFalse();
+        assertThat(b.servesRead(0)).isFalse();
     }
 
     @Test
@@ -73,9 +73,10 @@ class HandOverDuringSnapshotTest extends SimScenarioTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anEchoFromTheFutureExtendsNoLease(boolean isRenewal) {
+    void anEchoFromTheFutureConfirmsNothing(boolean isRenewal) {
         start(3);
         cluster.world.isolate(a.id, cluster.others(a));
+        assertThat(a.servesRead(0)).as("setup").isFalse();
         RaftMessage response = isRenewal
                 ? new LeaseRenewal(0, endpoint(c), term(a), true)
                 : new Models()
@@ -90,10 +91,8 @@ class HandOverDuringSnapshotTest extends SimScenarioTest {
         a.group(0).receive(envelope, response, new PeerPromise(VotePromise.DEFAULT_NANOS, false));
 
         cluster.world.runFor(SECOND / 2);
-        for (int ms = 0; ms < 500; ms++) {
-            cluster.world.runFor(MS);
-            assertThat(a.holdsLease(0)).isFalse();
-        }
+        assertThat(a.group(0).stalenessMs()).isGreaterThanOrEqualTo(500);
+        assertThat(a.servesRead(0)).isFalse();
     }
 
     private Endpoint endpoint(SimNode node) {

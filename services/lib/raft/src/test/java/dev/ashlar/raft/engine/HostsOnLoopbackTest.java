@@ -143,14 +143,14 @@ class HostsOnLoopbackTest {
     void leadershipIsTransferred() throws Exception {
         int from = leader(0);
         int to = (from + 1) % 3;
-        // A lease needs only one follower. The transfer is refused while the other one has not answered yet.
+        // A leader needs only one follower. The transfer is refused while the other one has not answered yet.
         Awaitility.await()
                 .atMost(PATIENCE)
                 .ignoreException(ExecutionException.class)
                 .untilAsserted(() ->
                         groups[leader(0)][0].transferLeadership(members.get(to)).get(30, TimeUnit.SECONDS));
-        Awaitility.await().atMost(PATIENCE).until(() -> groups[to][0].leaseValid());
-        assertThat(groups[from][0].leaseValid()).isFalse();
+        Awaitility.await().atMost(PATIENCE).until(() -> groups[to][0].servingTerm() != 0);
+        assertThat(groups[from][0].servingTerm()).isZero();
     }
 
     @Test
@@ -271,7 +271,7 @@ class HostsOnLoopbackTest {
                 .until(
                         () -> {
                             for (int i = 0; i < 3; i++) {
-                                if (groups[i][group].leaseValid()) {
+                                if (groups[i][group].servingTerm() != 0) {
                                     return i;
                                 }
                             }

@@ -13,13 +13,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 import dev.ashlar.raft.transport.PeerPromise;
 import dev.ashlar.raft.wire.Endpoint;
 import dev.ashlar.raft.wire.Envelope;
+import dev.ashlar.raft.wire.LeaseRenewal;
 import dev.ashlar.raft.wire.Models;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A delayed response of an earlier term. Its leader was replaced and then elected again. Read-index queries are
- * numbered from the start in each term, so the response has the number of a query that is open now (S2).
+ * A leader is elected again, and gets a late response of its earlier term. That response confirms no read, whatever it
+ * echoes (S2).
  */
 class ResponseOfEarlierTermTest extends SimClusterTest {
     @ParameterizedTest
@@ -36,7 +37,7 @@ class ResponseOfEarlierTermTest extends SimClusterTest {
         int term = leader.group(0).node().state().term();
         answer(leader, kind, term - 1);
         assertThat(told).isEmpty();
-        answer(leader, kind, term);
+        answer(leader, Answer.CONFIRMATION, term);
         assertThat(told).containsExactly("ready");
     }
 
@@ -45,15 +46,25 @@ class ResponseOfEarlierTermTest extends SimClusterTest {
         RaftEndpoint from = group.node().state().remoteMembers().iterator().next();
         group.receive(
                 new Envelope(
-                        0, Endpoint.memberOf(from).replicaId(), group.local().replicaId(), 1, 0),
+                        0,
+                        Endpoint.memberOf(from).replicaId(),
+                        group.local().replicaId(),
+                        1,
+                        group.confirmations().stamp()),
                 kind.of(from, term, group.node().state()),
                 new PeerPromise(VotePromise.DEFAULT_NANOS, false));
         leader.submit(0, new SimCommand(Long.MAX_VALUE, () -> {}, failure -> {}));
         cluster.world.runFor(1);
     }
 
-    /** Kinds of responses of a follower, with the number of the open query. */
+    /** Kinds of responses of a follower, with the number of MicroRaft's own open query. */
     enum Answer {
+        CONFIRMATION {
+            @Override
+            RaftMessage of(RaftEndpoint from, int term, RaftState raft) {
+                return new LeaseRenewal(0, from, term, true);
+            }
+        },
         SUCCESS {
             @Override
             RaftMessage of(RaftEndpoint from, int term, RaftState raft) {

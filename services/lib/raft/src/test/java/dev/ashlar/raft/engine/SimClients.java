@@ -34,10 +34,16 @@ final class SimClients {
                 cluster.submit(group);
             }
             for (SimNode node : cluster.nodes()) {
-                // Reads by lease cause renewals, in every other second. The cluster checks their results after each
-                // turn.
-                if (node.runs(group) && world.now() / 1_000_000_000 % 2 == 0) {
-                    node.replica(group).group().leaseValid();
+                // In every other second, each replica that believes to lead gets many reads. The cluster checks the
+                // lease of the last release after each turn.
+                boolean leads = node.isUp()
+                        && node.replica(group) != null
+                        && node.replica(group).leads();
+                if (leads && world.now() / 1_000_000_000 % 2 == 0) {
+                    node.replica(group).renewLease();
+                    if (world.random.nextBoolean()) {
+                        cluster.read(group, node);
+                    }
                 }
             }
             if (world.random.nextInt(READS_IN) == 0) {

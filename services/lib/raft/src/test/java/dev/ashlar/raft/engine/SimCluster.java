@@ -49,12 +49,13 @@ final class SimCluster {
 
     private int reads;
     private int followerReads;
+    private int servedReads;
 
     /** Every command whose number is a multiple of this one is heavy, and some writes stall; 0 for neither. */
     int heavyEvery;
 
-    /** Planted fault: a read by lease does not wait for the apply thread. */
-    boolean leaseReadsDoNotWait;
+    /** Planted fault: a read barrier does not wait for the apply thread. */
+    boolean barriersDoNotWait;
 
     /** Planted fault: a read barrier waits for the entries of another scope. */
     boolean barriersWaitForAnotherScope;
@@ -63,7 +64,7 @@ final class SimCluster {
     /** Planted fault: a read is answered by a question for the read index that was sent before the read began. */
     boolean readsJoinSentQuestions;
     /** Planted fault: a leader answers the question for the read index even if it may have been replaced. */
-    boolean leadersNeedNoLease;
+    boolean leadersNeedNoQuorum;
     /** Planted fault: a command with an unknown outcome is reported as refused. */
     boolean unknownOutcomesAreRefusals;
     /** Whether idle processes sync their logs now and then, as real ones do. */
@@ -181,10 +182,10 @@ final class SimCluster {
 
     /**
      * Starts a linearizable read on any replica, and checks that it sees everything that clients had seen before its
-     * start.
+     * start. On a paused process, the read is the first thing that happens after the pause.
      */
     void read(int group, SimNode node) {
-        if (!node.runs(group)) {
+        if (!node.isUp() || node.replica(group) == null) {
             return;
         }
         boolean follows = !node.replica(group).leads();
@@ -195,13 +196,25 @@ final class SimCluster {
         }
         node.barrier(
                 group,
-                barriersWaitForAnotherScope && scope != Scope.ALL ? SimState.scopeOf(scope + 1L) : scope,
+                plantedScope(scope),
                 () -> {
                     checkSeen(group, node, expected.get(), "a read");
                     sees(group, node);
                     followerReads += follows ? 1 : 0;
+                    servedReads++;
                 },
                 failure -> {});
+    }
+
+    private int plantedScope(int scope) {
+        if (barriersDoNotWait) {
+            return Scope.NONE;
+        }
+        return barriersWaitForAnotherScope && scope != Scope.ALL ? SimState.scopeOf(scope + 1L) : scope;
+    }
+
+    int servedReads() {
+        return servedReads;
     }
 
     private void sees(int group, SimNode node) {
@@ -292,7 +305,7 @@ final class SimCluster {
                 throw new AssertionError("two leaders of group " + group + " in term " + status.term());
             }
         }
-        if (node.holdsLease(group)) {
+        if (node.replica(group).leaseCovers(Scope.NONE)) {
             checkReadByLease(group, node, Scope.ALL);
             for (int scope = 0; scope < SimState.SCOPES; scope++) {
                 checkReadByLease(group, node, scope);
@@ -301,7 +314,7 @@ final class SimCluster {
     }
 
     private void checkReadByLease(int group, SimNode node, int scope) {
-        if (leaseReadsDoNotWait || node.replica(group).leaseCovers(scope)) {
+        if (node.replica(group).leaseCovers(scope)) {
             checkSeen(group, node, seen(group, scope), "a read by lease");
         }
     }

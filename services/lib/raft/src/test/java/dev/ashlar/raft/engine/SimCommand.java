@@ -6,7 +6,12 @@ import java.util.function.Consumer;
 import dev.ashlar.raft.Command;
 
 /** A numbered command that reports its outcome to the history. */
-record SimCommand(long number, int bytesMin, Runnable acknowledged, Consumer<Failure> onFailure) implements Command {
+record SimCommand(long number, int bytesMin, int term, Runnable acknowledged, Consumer<Failure> onFailure)
+        implements Command {
+    SimCommand(long number, int bytesMin, Runnable acknowledged, Consumer<Failure> onFailure) {
+        this(number, bytesMin, ANY_TERM, acknowledged, onFailure);
+    }
+
     SimCommand(long number, Runnable acknowledged, Consumer<Failure> onFailure) {
         this(number, 0, acknowledged, onFailure);
     }

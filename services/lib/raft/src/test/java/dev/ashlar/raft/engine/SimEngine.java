@@ -49,7 +49,7 @@ public interface SimEngine {
     record Settings(
             long heartbeatMs,
             long electionMs,
-            boolean shortLease,
+            boolean fastFailover,
             int cacheBytes,
             int snapshotEvery,
             long reserveEntries) {}
@@ -66,8 +66,11 @@ public interface SimEngine {
 
         boolean isTermDurable();
 
-        /** Whether a read could use the lease now. Unlike a read, this causes no renewal. */
+        /** Whether a leader of the last release could read under its lease now. */
         boolean leaseCovers(int scope);
+
+        /** Makes a leader of the last release renew its lease, as a read does. */
+        void renewLease();
 
         void receive(Envelope envelope, RaftMessage message, PeerPromise ofSender);
 

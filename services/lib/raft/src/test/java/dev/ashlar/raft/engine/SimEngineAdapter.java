@@ -1,17 +1,20 @@
 package dev.ashlar.raft.engine;
 
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import io.microraft.impl.state.RaftState;
 import io.microraft.model.message.RaftMessage;
 
 import dev.ashlar.raft.Member;
 import dev.ashlar.raft.ReplicatedGroup;
+import dev.ashlar.raft.Scope;
 import dev.ashlar.raft.SnapshotFiles;
 import dev.ashlar.raft.StateMachine;
 import dev.ashlar.raft.log.PendingSync;
@@ -28,13 +31,16 @@ import dev.ashlar.raft.wire.Models;
 public final class SimEngineAdapter implements SimEngine {
     public static final Version VERSION = SimEngineAdapter::new;
 
+    private static final Optional<Method> LEASE_COVERS = ofRelease("leaseCovers");
+    private static final Optional<Method> LEASE_VALID = ofRelease("leaseValid");
+
     final Engine engine;
     private final VotePromise promise;
     private final GroupFactory factory;
 
     private SimEngineAdapter(Machine machine, Settings settings) throws IOException {
         Timing timing = new Timing(settings.heartbeatMs(), settings.electionMs());
-        promise = VotePromise.open(machine.directory(), timing, settings.shortLease());
+        promise = VotePromise.open(machine.directory(), timing, settings.fastFailover());
         engine = new Engine(
                 machine.clock(),
                 machine.random(),
@@ -54,6 +60,13 @@ public final class SimEngineAdapter implements SimEngine {
                 settings.snapshotEvery(),
                 new LogReserve(settings.reserveEntries()));
         engine.schedule(promise.inheritedNanos(), promise::forgetInherited);
+    }
+
+    /** A method of {@link RaftReplica} that only the last release has. */
+    private static Optional<Method> ofRelease(String name) {
+        return Stream.of(RaftReplica.class.getDeclaredMethods())
+                .filter(method -> method.getName().equals(name))
+                .findAny();
     }
 
     @Override
@@ -156,7 +169,20 @@ public final class SimEngineAdapter implements SimEngine {
 
         @Override
         public boolean leaseCovers(int scope) {
-            return replica.leaseCovers(scope, engine.clockNanos());
+            return callRelease(LEASE_COVERS, scope, engine.clockNanos());
+        }
+
+        @Override
+        public void renewLease() {
+            callRelease(LEASE_VALID, Scope.ALL);
+        }
+
+        private boolean callRelease(Optional<Method> method, Object... arguments) {
+            try {
+                return method.isPresent() && (Boolean) method.get().invoke(replica, arguments);
+            } catch (ReflectiveOperationException e) {
+                throw new LinkageError("the last release has changed", e);
+            }
         }
 
         @Override

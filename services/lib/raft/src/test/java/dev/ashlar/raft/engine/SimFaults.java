@@ -10,13 +10,14 @@ final class SimFaults {
     enum Kind {
         KILL,
         PAUSE,
+        FREEZE,
         PARTITION,
         ONE_WAY,
         LOSSY;
 
         /** Whether the unaffected nodes can elect a leader and commit within seconds. */
         boolean leavesAMajorityAlone() {
-            return this == KILL || this == PAUSE || this == PARTITION;
+            return this == KILL || this == PAUSE || this == FREEZE || this == PARTITION;
         }
     }
 
@@ -30,6 +31,7 @@ final class SimFaults {
             switch (kind) {
                 case KILL -> victim.kill();
                 case PAUSE -> victim.pause();
+                case FREEZE -> victim.freeze();
                 case PARTITION -> world.isolate(victim.id, cluster.others(victim));
                 case ONE_WAY -> oneWay(cluster, victim);
                 case LOSSY -> lossy(cluster);

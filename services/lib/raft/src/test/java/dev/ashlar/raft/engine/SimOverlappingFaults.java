@@ -43,7 +43,7 @@ final class SimOverlappingFaults {
             strikeState(node);
             return;
         }
-        switch (world.random.nextInt(17)) {
+        switch (world.random.nextInt(19)) {
             case 0, 1 -> restart(node);
             case 2 -> cluster.nodes().forEach(this::restart);
             case 3 -> {
@@ -66,6 +66,18 @@ final class SimOverlappingFaults {
             case 11 -> disturbLinks(node);
             case 12, 13 -> cluster.nodes().forEach(node::refuse);
             case 14 -> node.refuse(world.anyOf(cluster.nodes()));
+            case 16, 17 -> {
+                if (node.isUp()) {
+                    node.freeze();
+                    if (world.random.nextBoolean()) {
+                        world.isolate(node.id, cluster.others(node));
+                    }
+                    later(() -> {
+                        cluster.read(0, node);
+                        node.resume();
+                    });
+                }
+            }
             case 15 -> cluster.nodes().forEach(other -> other.dialFailed(node));
             default -> cluster.nodes().forEach(this::disturbLinks);
         }
@@ -137,7 +149,7 @@ final class SimOverlappingFaults {
         }
         if (mixesSettings) {
             node.timing = world.anyOf(TIMINGS);
-            node.shortLease = world.random.nextBoolean();
+            node.fastFailover = world.random.nextBoolean();
         }
     }
 

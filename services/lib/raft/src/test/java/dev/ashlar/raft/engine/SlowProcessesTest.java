@@ -75,7 +75,7 @@ class SlowProcessesTest extends SimClusterTest {
         leader.kill();
         long killedAt = cluster.world.now();
         while (cluster.nodes().stream()
-                .noneMatch(node -> node.isUp() && node.group(0).leaseValid())) {
+                .noneMatch(node -> node.isUp() && node.group(0).servingTerm() != 0)) {
             cluster.world.runFor(10 * MS);
             assertThat(cluster.world.now() - killedAt).as("ns without a leader").isLessThan(3 * SECOND);
         }

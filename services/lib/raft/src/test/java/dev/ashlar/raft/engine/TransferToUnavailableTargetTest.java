@@ -17,7 +17,7 @@ class TransferToUnavailableTargetTest extends SimClusterTest {
     private SimNode leader;
     private SimNode target;
     /** A transfer that does not begin must not end the lease: without a lease, every read needs a majority. */
-    private boolean leasesWhileRefused = true;
+    private boolean readsWhileRefused = true;
 
     @BeforeEach
     void start() {
@@ -46,7 +46,7 @@ class TransferToUnavailableTargetTest extends SimClusterTest {
     @Test
     void aTargetThatRespondsTakesOver() {
         CompletableFuture<Void> transfer = leader.transfer(0, cluster.member(target.id));
-        leasesWhileRefused = false;
+        readsWhileRefused = false;
         longestStallMs(2 * SECOND);
         assertThat(transfer).isCompleted();
         assertThat(cluster.leader(0)).contains(target);
@@ -69,9 +69,9 @@ class TransferToUnavailableTargetTest extends SimClusterTest {
         int acknowledged = cluster.acknowledgedCount();
         while (cluster.world.now() < endNanos) {
             cluster.submit(0);
-            cluster.world.runFor(20 * MS);
-            if (leasesWhileRefused) {
-                assertThat(leader.group(0).leaseValid()).isTrue();
+            cluster.world.runFor(10 * MS);
+            if (readsWhileRefused) {
+                assertThat(leader.servesRead(0)).isTrue();
             }
             if (cluster.acknowledgedCount() > acknowledged) {
                 acknowledged = cluster.acknowledgedCount();

@@ -13,7 +13,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.raft.GroupStatus;
-import dev.ashlar.raft.Scope;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -63,7 +62,7 @@ class WitnessTest extends SimClusterTest {
             cluster.world.runFor(SECOND / 1_000);
             cluster.read(0, second);
             assertThat(second.group(0).status().role()).isNotEqualTo(GroupStatus.Role.LEADER);
-            assertThat(second.group(0).leaseValid(Scope.NONE)).isFalse();
+            assertThat(second.group(0).servingTerm()).isZero();
         }
 
         assertThat(write(10)).isEqualTo(10);

@@ -222,7 +222,7 @@ class StorageFaultsOfHostsTest {
         }
 
         boolean leads() {
-            return group != null && group.leaseValid();
+            return group != null && group.servingTerm() != 0;
         }
 
         boolean hasTrimmedLog() throws IOException {

@@ -65,7 +65,7 @@ class FramesBetweenPeersTest {
 
     @Test
     void aFrameArrivesWithTheVotePromiseOfItsSender() throws Exception {
-        inboxA.ownPromise = new PeerPromise(600_000_000, true);
+        inboxA.ownPromise = new PeerPromise(600_000_000, true, false);
         TcpTransport a = peers.start(A, inboxA);
         peers.start(B, inboxB);
 

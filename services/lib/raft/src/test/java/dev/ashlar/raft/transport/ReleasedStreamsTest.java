@@ -2,6 +2,7 @@ package dev.ashlar.raft.transport;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.zip.CRC32C;
 
 import io.vertx.core.buffer.Buffer;
 import org.junit.jupiter.api.Test;
@@ -54,11 +56,12 @@ class ReleasedStreamsTest {
 
     @ParameterizedTest
     @CsvSource({"FRAMES, 00", "SNAPSHOT, 01"})
-    void aHelloKeepsItsBytes(Handshake.Purpose purpose, String code) throws IOException {
-        byte[] written = Handshake.encode(hello(purpose, "me"));
+    void aHelloKeepsItsFields(Handshake.Purpose purpose, String code) throws IOException {
+        byte[] written = Handshake.encode(hello(purpose, "me", false));
 
-        assertThat(written).startsWith(bytes("4153484c50454552 0001 0004 002e" + code + HELLO_FIELDS + "0002 6d65"));
-        assertThat(Handshake.decodeHello(written)).isEqualTo(hello(purpose, "me"));
+        assertThat(written).startsWith(bytes("4153484c50454552 0001 0005 002e" + code + HELLO_FIELDS + "0002 6d65"));
+        assertThat(Handshake.decodeHello(written)).isEqualTo(hello(purpose, "me", false));
+        assertThat(Handshake.decodeHello(withMinor(4, written))).isEqualTo(hello(purpose, "me", true));
     }
 
     @Test
@@ -76,7 +79,7 @@ class ReleasedStreamsTest {
     void theResponseToAHelloKeepsItsBytes(boolean accepted, String reason, String released) throws IOException {
         Handshake.Answer response = new Handshake.Answer(accepted, 9, reason);
 
-        assertThat(Handshake.encode(response)).isEqualTo(bytes(released));
+        assertThat(withMinor(4, Handshake.encode(response))).isEqualTo(bytes(released));
         assertThat(Handshake.decodeAnswer(bytes(released))).isEqualTo(response);
     }
 
@@ -130,9 +133,16 @@ class ReleasedStreamsTest {
         assertThat(into.resolve("EMPTY")).isEmptyFile();
     }
 
-    private static Handshake.Hello hello(Handshake.Purpose purpose, String sender) {
+    private static Handshake.Hello hello(Handshake.Purpose purpose, String sender, boolean holdsLease) {
         return new Handshake.Hello(
-                purpose, "c1", "store-0", 7, "store-1", "ab12", new PeerPromise(300_000_000, true), sender);
+                purpose, "c1", "store-0", 7, "store-1", "ab12", new PeerPromise(300_000_000, true, holdsLease), sender);
+    }
+
+    private static byte[] withMinor(int minor, byte[] message) {
+        ByteBuffer changed = ByteBuffer.wrap(message.clone()).putShort(Handshake.MAGIC.length + 2, (short) minor);
+        CRC32C crc = new CRC32C();
+        crc.update(changed.array(), 0, message.length - 4);
+        return changed.putInt(message.length - 4, (int) crc.getValue()).array();
     }
 
     private static byte[] bytes(String hex) {

@@ -34,12 +34,6 @@ public class Freshness {
         this.vertx = vertx;
     }
 
-    /** Completes when the leader may admit a write. The log orders it, so it need not wait for the apply thread. */
-    Future<Void> forWrite(Replica replica, int number) {
-        // A follower may already show the creation of the keyspace.
-        return confirmed(replica, replica.kv().keyspaces().get(number).isPresent() ? Scope.NONE : number);
-    }
-
     /** Completes when the replica may serve a read. */
     Future<Void> forRead(Replica replica, int number, Message request) {
         if (!replica.isMigrated() || !RequestMapper.isSerializable(request)) {
@@ -79,9 +73,6 @@ public class Freshness {
 
     /** The read barrier alone, which a closed replica passes too. */
     Future<Void> barrier(Replica replica, int scope) {
-        if (replica.group().leaseValid(scope)) {
-            return Future.succeededFuture();
-        }
         Barrier barrier = new Barrier();
         deadlines.add(barrier, System.nanoTime());
         Context context = vertx.getOrCreateContext();

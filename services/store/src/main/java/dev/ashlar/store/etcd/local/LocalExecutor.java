@@ -23,9 +23,9 @@ import dev.ashlar.store.replica.Replicas;
  * Executes requests of etcd's API on the local replica: all of them on the leader, and ranges on a follower. On event loops.
  *
  * <ol>
- *   <li>Before anything else a leader makes sure that it still leads, and shows what a read needs: at once with a lease,
- *       otherwise after a majority has confirmed it. A follower asks the leader how far it must be. So reads are
- *       linearizable, and users have the rights of now. A serializable read may see older keys and rights.
+ *   <li>A read first passes a read barrier, so it is linearizable, and its user has the rights of now. A serializable
+ *       read may see older keys and rights.
+ *   <li>A write needs no barrier: see {@link CheckedWrite}.
  *   <li>In a cluster without tokens the leader checks the login of the caller, for the requests of all stores.
  *   <li>The memory of a response is reserved before it is read, or before its command enters the log: {@link ResponseMemory}.
  * </ol>
@@ -68,11 +68,21 @@ public class LocalExecutor {
     public Future<ByteString> answer(Replica replica, int number, Message request, Asker asker) {
         reads.markActive(number);
         Optional<KeyspaceCommand.Builder> command = RequestMapper.command(request);
-        return (command.isPresent() ? freshness.forWrite(replica, number) : freshness.forRead(replica, number, request))
+        if (command.isPresent()) {
+            KeyspaceCommand.Builder write = command.get().setKeyspace(number);
+            return CheckedWrite.submit(
+                    () -> replica.isMigrated() ? replica.group().servingTerm() : 0,
+                    () -> freshness.confirmed(replica, number),
+                    () -> permitted(replica, number, request, asker.login()).map(permitted -> {
+                        writes.admit(replica, write);
+                        return permitted;
+                    }),
+                    term -> writes.change(replica, write, term, asker));
+        }
+        return freshness
+                .forRead(replica, number, request)
                 .compose(fresh -> permitted(replica, number, request, asker.login()))
-                .compose(permitted -> command.isPresent()
-                        ? writes.change(replica, command.get().setKeyspace(number), asker)
-                        : reads.read(replica, number, request, asker));
+                .compose(permitted -> reads.read(replica, number, request, asker));
     }
 
     /** Like {@link #answer}, for a read that also waits for its turn. Its read barrier begins at once. */

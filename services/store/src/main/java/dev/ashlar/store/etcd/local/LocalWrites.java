@@ -43,18 +43,23 @@ public class LocalWrites {
         this.budget = memory.budget();
     }
 
-    /** Admits a client's command, and submits it once the budget has room for its response. */
-    Future<ByteString> change(Replica replica, KeyspaceCommand.Builder command, Asker asker) {
+    /** Throws if a client's command would exceed the limit on leases. */
+    void admit(Replica replica, KeyspaceCommand.Builder command) {
         int number = command.getKeyspace();
         if (command.hasLeaseGrant()) {
             leases.admit(number, () -> reads.measure(replica, number, all -> all.leaseCount(Limits.LEASES_MAX)));
         }
+    }
+
+    /** Submits a client's command for one term, once the budget has room for its response. */
+    Future<ByteString> change(Replica replica, KeyspaceCommand.Builder command, int term, Asker asker) {
+        int number = command.getKeyspace();
         try {
             return ResponseMemory.ofCommand(
                     budget.account(number),
                     replica.kv().responseBytes(command.build()),
                     !asker.isBatched(),
-                    () -> submit(replica, command)
+                    () -> submit(replica, command, term)
                             .compose(applied -> finished(replica, number, applied))
                             .map(applied -> store.encode(applied, asker)));
         } catch (IOException unreadable) {
@@ -85,12 +90,16 @@ public class LocalWrites {
 
     /** Submits a command without admission. */
     public Future<Applied> submit(Replica replica, KeyspaceCommand.Builder command) {
+        return submit(replica, command, Command.ANY_TERM);
+    }
+
+    private Future<Applied> submit(Replica replica, KeyspaceCommand.Builder command, int term) {
         Promise<Applied> answer = Promise.promise();
         Context context = vertx.getOrCreateContext();
         long deadline = vertx.setTimer(Limits.WRITE_TIMEOUT_MS, late -> answer.tryFail(EtcdError.TIMEOUT.exception()));
         replica.group()
                 .submit(new KeyspaceSubmission(
-                        command.setStampMs(replica.nowMs()).build(), new KeyspaceSubmission.Callback() {
+                        command.setStampMs(replica.nowMs()).build(), term, new KeyspaceSubmission.Callback() {
                             @Override
                             public void applied(Applied applied) {
                                 context.runOnContext(now -> answer.tryComplete(applied));

@@ -33,7 +33,7 @@ import dev.ashlar.store.replica.Replica;
  *   <li>The locks that are held.
  * </ol>
  *
- * <p>All are as linearizable as a read of a key: by the lease, or after a majority has confirmed the leader. From any
+ * <p>All are as linearizable as a read of a key: they run after a quorum has confirmed the leader. From any
  * thread; blocking work runs on threads of its own.
  */
 @Singleton
@@ -113,12 +113,7 @@ public class LeaderLookups {
 
     private static void whenLeading(Replica replica, int scope, FairExecutor threads, KvCallback told, Work work) {
         int keyspace = scope == Scope.ALL ? KeyspaceRef.KEY_TABLE.tenant() : scope;
-        if (replica.group().leaseValid(scope)) {
-            execute(threads, keyspace, told, work);
-        } else {
-            replica.readBarrier(
-                    scope, Limits.WRITE_TIMEOUT_MS, () -> execute(threads, keyspace, told, work), told::failed);
-        }
+        replica.readBarrier(scope, Limits.WRITE_TIMEOUT_MS, () -> execute(threads, keyspace, told, work), told::failed);
     }
 
     private static void execute(FairExecutor threads, int keyspace, KvCallback told, Work work) {

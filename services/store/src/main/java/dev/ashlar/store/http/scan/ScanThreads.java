@@ -44,16 +44,12 @@ public class ScanThreads {
      */
     public CompletableFuture<ScanPage> page(Replica replica, KeyspaceRef keyspace, ScanRequest request, int bytesMax) {
         CompletableFuture<Boolean> ready = new CompletableFuture<>();
-        if (replica.group().leaseValid(keyspace.tenant())) {
-            ready.complete(true);
-        } else {
-            replica.readBarrier(
-                    keyspace.tenant(),
-                    Limits.WRITE_TIMEOUT_MS,
-                    () -> ready.complete(true),
-                    failure -> ready.completeExceptionally(new ApiException(
-                            ErrorCode.NO_LEADER, "shard " + replica.shard() + " has no leader here", 1_000)));
-        }
+        replica.readBarrier(
+                keyspace.tenant(),
+                Limits.WRITE_TIMEOUT_MS,
+                () -> ready.complete(true),
+                failure -> ready.completeExceptionally(new ApiException(
+                        ErrorCode.NO_LEADER, "shard " + replica.shard() + " has no leader here", 1_000)));
         return ready.thenCompose(now -> read(replica, keyspace, request, bytesMax));
     }
 

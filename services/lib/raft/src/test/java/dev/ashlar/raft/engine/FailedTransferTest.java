@@ -9,8 +9,8 @@ import dev.ashlar.raft.Member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** After a failed transfer the target may still start an election, in which voters vote despite the lease (S2). */
-class LeaseAfterAFailedTransferTest extends SimClusterTest {
+/** After a failed transfer the target may still start an election, in which voters vote at once. */
+class FailedTransferTest extends SimClusterTest {
     private static final long STEP_NANOS = 100_000;
 
     private SimNode leader;
@@ -23,16 +23,16 @@ class LeaseAfterAFailedTransferTest extends SimClusterTest {
         cluster.world.runFor(4 * SECOND);
         leader = cluster.leader(0).orElseThrow();
         target = cluster.follower(0);
-        assertThat(leader.afterReads(0).leaseValid()).isTrue();
+        assertThat(leader.servesRead(0)).isTrue();
         CompletableFuture<Void> transfer = leader.transfer(0, cluster.member(target.id));
-        while (leader.group(0).leaseValid()) {
+        while (!leader.group(0).leadership().isTransferring()) {
             cluster.world.runFor(STEP_NANOS);
         }
         target.pause();
         cluster.world.runFor(8 * SECOND);
         assertThat(transfer).isCompletedExceptionally();
         assertThat(cluster.leader(0)).contains(leader);
-        assertThat(leader.afterReads(0).leaseValid()).isFalse();
+        assertThat(leader.servesRead(0)).isTrue();
         assertThat(leader.group(0).stalenessMs())
                 .as("its other follower answers")
                 .isLessThan(1_000);
@@ -40,25 +40,34 @@ class LeaseAfterAFailedTransferTest extends SimClusterTest {
 
     /** There are no writes meanwhile, and the message that would trigger the election was lost with the process. */
     @Test
-    void theLeaseReturnsWithTheTarget() {
+    void theLeaderStaysWhenTheTargetRestarts() {
         int term = leader.group(0).status().term();
         target.kill();
         target.start();
         cluster.world.runFor(8 * SECOND);
         assertThat(leader.group(0).status().term()).isEqualTo(term);
-        assertThat(leader.afterReads(0).leaseValid()).isTrue();
+        assertThat(leader.servesRead(0)).isTrue();
     }
 
     @Test
-    void theLeaseReturnsWhenTheRemovalOfTheTargetIsCommitted() {
+    void aLateTriggerCausesNoStaleRead() {
+        leader.freeze();
+        cluster.world.isolate(leader.id, cluster.others(leader));
+        target.resume();
+        cluster.world.runFor(SECOND / 2);
+        assertThat(cluster.leader(0)).as("setup").contains(target);
+
+        leader.resume();
+
+        assertThat(leader.servesRead(0)).isFalse();
+    }
+
+    @Test
+    void theTargetCanBeRemoved() {
         CompletableFuture<Void> removal = leader.remove(0, cluster.member(target.id));
-        while (!removal.isDone()) {
-            assertThat(leader.group(0).leaseValid()).isFalse();
-            cluster.world.runFor(STEP_NANOS);
-        }
         cluster.world.runFor(SECOND);
         assertThat(removal).isCompleted();
-        assertThat(leader.afterReads(0).leaseValid()).isTrue();
+        assertThat(leader.servesRead(0)).isTrue();
     }
 
     @Test

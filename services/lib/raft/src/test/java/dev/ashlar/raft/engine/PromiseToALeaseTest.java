@@ -1,19 +1,26 @@
 package dev.ashlar.raft.engine;
 
+import java.util.List;
 import java.util.Set;
 
 import org.junit.jupiter.api.Test;
 
-import dev.ashlar.raft.Scope;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** No lease outlasts the promises of its voters. The invariants of {@link SimCluster} would find the stale read. */
-class LeaseTest extends SimScenarioTest {
+/**
+ * Voters keep their promises to a leader of 0.7.0, whose lease relies on them. The leader here only states a lease;
+ * {@link LastReleaseHistories} has a real one.
+ */
+class PromiseToALeaseTest extends SimScenarioTest {
+    private static final long MS = 1_000_000;
+
     /** The long lease leaves the most time for a stale read. {@link FastFailoverTest} has the short one. */
     @Override
     void begin() {
-        cluster.nodes().forEach(node -> node.shortLease = false);
+        for (SimNode node : cluster.nodes()) {
+            node.fastFailover = false;
+            node.statesLease = true;
+        }
         super.begin();
     }
 
@@ -30,12 +37,14 @@ class LeaseTest extends SimScenarioTest {
         assertThat(cluster.leader(0)).contains(b);
 
         cluster.world.isolate(b.id, cluster.others(b));
-        assertWrites(5);
+
+        assertNextLeaderWaitsForLease(1_500);
+        assertThat(b.servesRead(0)).isFalse();
     }
 
     /** B refuses requests of A's former process in A's next term, and echoes the clock of A's former machine. */
     @Test
-    void anEchoOfAnotherMachinesClockExtendsNoLease() {
+    void anEchoOfAnotherMachinesClockConfirmsNothing() {
         cluster = new SimCluster(7, 3, 1, 1_000, directory);
         cluster.nodes().forEach(node -> node.uptimeNanos = 86_400 * SECOND);
         begin();
@@ -63,7 +72,9 @@ class LeaseTest extends SimScenarioTest {
         cluster.world.isolate(a.id, cluster.others(a));
         assertWrites(10);
         a.resume();
-        cluster.world.runFor(SECOND);
+
+        assertThat(a.group(0).stalenessMs()).isGreaterThanOrEqualTo(10_000);
+        assertThat(a.servesRead(0)).isFalse();
     }
 
     @Test
@@ -74,15 +85,11 @@ class LeaseTest extends SimScenarioTest {
         cluster.world.isolate(a.id, cluster.others(a));
         c.kill();
         c.start();
-        for (int i = 0; i < 80; i++) {
-            cluster.submit(0);
-            cluster.world.runFor(SECOND / 20);
-        }
-        assertThat(cluster.acknowledgedCount()).isPositive();
+        assertNextLeaderWaitsForLease(1_500);
     }
 
     @Test
-    void votersWithLessThanTheDefaultTimeoutShortenTheLease() {
+    void votersKeepAPromiseBelowTheDefault() {
         start(3);
         restart(b, 100, 600);
         cluster.world.runFor(3 * SECOND);
@@ -92,7 +99,7 @@ class LeaseTest extends SimScenarioTest {
 
         cluster.world.isolate(a.id, cluster.others(a));
 
-        assertWrites(3);
+        assertNextLeaderWaitsForLease(600);
     }
 
     @Test
@@ -106,7 +113,9 @@ class LeaseTest extends SimScenarioTest {
             cluster.world.runFor(SECOND);
         }
 
-        assertThat(a.group(0).leaseValid(Scope.NONE)).as("setup").isTrue();
+        cluster.world.runFor(5 * SECOND / 2);
+
+        assertThat(List.of(b, c)).noneMatch(node -> node.group(0).leads());
         assertWrites(8);
     }
 
@@ -122,20 +131,16 @@ class LeaseTest extends SimScenarioTest {
         b.group(0).node().leader(null);
         b.group(0).node().runPreVote();
 
-        assertWrites(4);
+        assertNextLeaderWaitsForLease(1_500);
     }
 
-    @Test
-    void delayedResponsesDoNotExtendTheLease() {
-        start(3);
-        cluster.others(a).forEach(id -> cluster.world.rule(id, a.id, new SimWorld.Rule(0, SECOND / 2, false)));
-        cluster.world.runFor(3 * SECOND);
-        assertThat(a.group(0).leaseValid(Scope.NONE)).isTrue();
-
-        cluster.world.isolate(a.id, cluster.others(a));
-        cluster.world.runFor(12 * SECOND / 10);
-
-        assertThat(a.group(0).leaseValid(Scope.NONE)).isFalse();
+    /** A lease lasts 0.8 of a promise from the last request, which is at most a heartbeat period old. */
+    private void assertNextLeaderWaitsForLease(long promiseMs) {
+        SimNode leader = cluster.leader(0).orElseThrow();
+        cluster.world.runFor((promiseMs * 8 / 10 - 260) * MS);
+        assertThat(cluster.nodes())
+                .noneMatch(node -> node != leader && node.group(0).leads());
+        assertWrites(5);
     }
 
     private void startWithTimeout(long electionMs) {
