@@ -41,7 +41,7 @@ final class KeyGate {
         if (response.ok()) {
             return OptionalLong.of(JsonValue.of(response).path("revision").asLong());
         }
-        if (!resumes) {
+        if (!resumes || !Survey.hasOldFormat(stores)) {
             throw Problem.of(response);
         }
         return OptionalLong.empty();
