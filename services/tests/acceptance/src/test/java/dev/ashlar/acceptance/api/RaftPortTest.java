@@ -37,7 +37,7 @@ class RaftPortTest {
         Secrets secrets = Secrets.make(directory);
         try (LocalCluster cluster = LocalCluster.start("raft-port", new ClusterSize(3, 1, 1), secrets.withTokens())) {
             for (ServerProcess process : cluster.processes()) {
-                assertThat(answer(process)).contains(REFUSED);
+                assertThat(answer(process, "")).contains(REFUSED);
 
                 assertThat(answer(process, proof(secrets.tokens().get("root")))).contains(REFUSED);
                 assertThat(answer(process, "no hash")).contains(REFUSED);
@@ -59,18 +59,18 @@ class RaftPortTest {
                 .formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** The answer to the handshake of a process of another cluster, with a proof or without. */
-    private static String answer(ServerProcess process, String... proof) {
+    /** The answer to the handshake of a process of another cluster, with a proof that may be empty. */
+    private static String answer(ServerProcess process, String proof) {
         ByteBuffer body = ByteBuffer.allocate(512).put((byte) 0).putLong(1);
         for (String text : new String[] {"other cluster", "store-9.0000000000000009", process.name()}) {
             put(body, text);
         }
-        for (String text : proof) {
-            put(body, text);
-        }
+        put(body, proof);
+        // The vote promise, no fast failover, and no sender.
+        body.putLong(1_500_000_000).put((byte) 0).putShort((short) 0);
         ByteBuffer hello = ByteBuffer.allocate(1024).put("ASHLPEER".getBytes(StandardCharsets.US_ASCII));
         hello.putShort((short) 1)
-                .putShort((short) 0)
+                .putShort((short) 4)
                 .putShort((short) body.position())
                 .put(body.flip());
         CRC32C checksum = new CRC32C();
