@@ -41,8 +41,8 @@ final class Variables {
             TOKEN_COMMAND TOKEN_FILE WAIT_S""");
 
     /** The variables that Kubernetes sets for a Service such as {@code ashlar-store}, and the tests' last release. */
-    private static final Pattern GENERATED = Pattern.compile(
-            "(.*_)?(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT_[0-9]+_(TCP|UDP|SCTP)(_.*)?)|LAST_RELEASE");
+    private static final Pattern GENERATED =
+            Pattern.compile("(.*_)?(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT_[0-9]+_(TCP|UDP|SCTP)(_.*)?)|LAST_RELEASE");
 
     private static final Pattern SERVICE_LINK = Pattern.compile("(tcp|udp|sctp)://.*");
 

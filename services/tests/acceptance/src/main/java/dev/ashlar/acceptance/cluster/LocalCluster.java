@@ -116,7 +116,8 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private static LocalCluster create(String name, ClusterSize size, Path data, ClusterPlan.PortsOf ports, Settings settings) {
+    private static LocalCluster create(
+            String name, ClusterSize size, Path data, ClusterPlan.PortsOf ports, Settings settings) {
         try {
             Path logs = Path.of("target", "acceptance-logs", name).toAbsolutePath();
             FileTree.delete(logs);
