@@ -41,7 +41,7 @@ abstract class Contract {
             await().atMost(Duration.ofSeconds(60))
                     .until(() -> replicas.all().size() == OneStoreCluster.SHARDS
                             && replicas.all().stream()
-                                    .allMatch(replica -> replica.group().servingTerm() != 0));
+                                    .allMatch(replica -> replica.group().servingTerm() != 0 && replica.isMigrated()));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.ashlar.store;
 
+import dev.ashlar.common.disk.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,7 +115,7 @@ public final class OneStoreCluster implements QuarkusTestResourceLifecycleManage
                 : IntStream.range(0, SHARDS)
                         .mapToObj(shard -> new Order(shard + 1, "create_replica", shard, replica, List.of(replica)))
                         .toList();
-        answer(exchange, new HeartbeatResponse(false, 1, shards, List.of(store), orders));
+        answer(exchange, new HeartbeatResponse(false, 1, shards, List.of(store), orders, DataDirectory.FORMAT, 0));
     }
 
     private void answer(HttpExchange exchange, Object body) throws IOException {
