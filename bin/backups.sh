@@ -43,6 +43,7 @@ run_backup() { # OPTION, or an empty string
   kube_loud -n "$namespace" create job "$job" --from=cronjob/backup --dry-run=client -o json |
     kube_loud patch --local -f - --type json -p "[$patch]" -o json | kube_loud -n "$namespace" create -f - > /dev/null ||
     { job_line="the Job $job was refused"; return 1; }
+  backup_job=$job
   await_job "$job" backup
 }
 
@@ -53,7 +54,11 @@ make_backup() {
   case $(job_reported result) in
     saved) say "done: $(basename "$(job_reported file)") is in the $(job_reported stored_in | sed 's/,/ and the /')" ;;
     no_keys) die "the cluster has no keys, so no backup was made" ;;
-    *) say "the Job has completed without a report, as with the images of 0.7.0. To see its backup: $(printed backups)" ;;
+    *) # The images of 0.7.0 report nothing, and also end with exit code 0 without a backup.
+      job_log "$backup_job" backup | grep '^backup: /.*\.backup, ' > /dev/null ||
+        die "the Job has completed, but names no backup: $job_line. To see the backups: $(printed backups)"
+      say "done: the backup is in the claim. To see it: $(printed backups)"
+      ;;
   esac
   warn_of_missing_backup
 }
@@ -96,9 +101,13 @@ verify_with_job() { # PATH
   # Its notes, such as a newer backup that it has skipped.
   grep '^restore: ' "$scratch/verify.log" | sed '$d; s/^restore/rollout: note/' || true
   verified_file=$(job_reported file) summary=$(job_reported summary)
+  # The images of 0.7.0 report nothing, and an upgrade that is rolled back must still restore its newest backup.
+  if [[ -z $job_report && $job_line =~ ^restore:\ verified\ (/[[:print:]]+)\ (with\ [0-9]+\ keys,[^\;]*) ]]; then
+    verified_file=${BASH_REMATCH[1]} summary=${BASH_REMATCH[2]}
+  fi
   [[ -n $verified_file || $1 != *.backup ]] || verified_file=$1 # with a name, the exit code says enough
   [[ $verified_file =~ ^/[[:print:]]+$ ]] ||
-    die "the Job has not reported which backup it chose, as with the images of 0.7.0, and $state. Give the name in its line above:
+    die "the Job has not reported which backup it chose, and $state. Give the name in its line above:
   $(printed restore NAME.backup)"
   verified_line="$verified_file${summary:+ $summary}"
 }

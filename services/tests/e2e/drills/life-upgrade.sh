@@ -67,7 +67,8 @@ everything_runs "$released"
 
 # The new scripts with the old images, whose Jobs write no report
 rollout backup
-rollout_refuses 'restore NAME.backup' restore --yes
+! said=$(on_terminal "$repository/bin/rollout restore" y no) || die "the response 'no' has restored: $said"
+[[ $said == *'restore  /backup/'*' keys, made at'*cancelled* ]] || die "$said"
 
 # The upgrade with a copied base
 as_operator "$(upgrade_command 'make-overlay --copy-base')"

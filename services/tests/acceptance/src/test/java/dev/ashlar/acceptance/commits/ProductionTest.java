@@ -219,7 +219,17 @@ class ProductionTest {
 
     /** The images of 0.7.0 write no report. */
     @Test
-    void withoutAReportOnlyANamedBackupCountsAsVerified() throws Exception {
+    void withoutAReportTheLogNamesTheVerifiedBackup() throws Exception {
+        user.run(SELECT + "bin/rollout switch stopped");
+
+        user.run("export LAST='verified /backup/b.backup with 2 keys, made at noon; nothing was restored'; "
+                + verifyBackup("Complete", ""));
+
+        assertThat(user.file(FOLDER + "/parameters.env")).content().contains("restoreFrom=/backup/b.backup\n");
+    }
+
+    @Test
+    void withoutAReportOrAFileInTheLogOnlyANamedBackupCountsAsVerified() throws Exception {
         user.run(SELECT + "bin/rollout switch stopped");
 
         assertThat(user.refused(verifyBackup("Complete", ""))).contains("delete no claim", "restore NAME.backup");
@@ -255,7 +265,7 @@ class ProductionTest {
                   *'jobs -o jsonpath'*) ;;
                   *conditions*) echo %s ;;
                   *terminated.message*) echo '%s' ;;
-                  *' logs '*) printf 'restore: %%s\\n' 'skipped a backup' 'verified a backup' ;;
+                  *' logs '*) printf 'restore: %%s\\n' 'skipped a backup' "${LAST:-verified a backup}" ;;
                   *'pvc -o name') printf 'pvc/%%s\\n' backup data-coordinator-0 data-store-4 recovered ;;
                 esac
                 """.formatted(condition, report));

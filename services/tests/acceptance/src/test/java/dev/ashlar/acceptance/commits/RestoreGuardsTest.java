@@ -130,7 +130,11 @@ class RestoreGuardsTest {
         assertThat(run(backup.formatted("""
                 {"result":"saved","file":"/backup/a.backup","stored_in":"claim,bucket"}"""))).contains("done: a.backup is in the claim and the bucket");
         assertThat(refused(backup.formatted("{\"result\":\"no_keys\"}"))).contains("no backup was made");
-        assertThat(run(backup.formatted(""))).contains("without a report").doesNotContain("done:");
+        // The images of 0.7.0 write no report.
+        assertThat(run("LOG='backup: /backup/a.backup, 9 bytes' " + backup.formatted("")))
+                .contains("done: the backup is in the claim");
+        assertThat(refused("LOG='backup: no backup was made' " + backup.formatted("")))
+                .contains("names no backup");
     }
 
     @Test
