@@ -1,9 +1,13 @@
 package dev.ashlar.cli;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -181,6 +185,16 @@ class ExitCodesAndErrorsTest {
         assertThat(ran.exit()).isEqualTo(2);
         assertThat(ran.err()).isNotBlank().doesNotContain("\tat ");
         assertThat(store.asked).isEmpty();
+    }
+
+    @Test
+    void benchReadsNoOptionsFromAFile(@TempDir Path directory) throws IOException {
+        Path options = Files.writeString(directory.resolve("options"), "--seconds 0");
+
+        Ran ran = Ran.ashlar("bench", "@" + options, "-e", store.url());
+
+        assertThat(ran.exit()).isEqualTo(2);
+        assertThat(ran.err()).contains("@" + options);
     }
 
     @Test

@@ -33,7 +33,11 @@ public final class BenchCommand implements Command {
 
     /** Returns a picocli parser that stores the benchmark's options in {@code load}. */
     public static CommandLine options(LoadRun load) {
-        return new CommandLine(load).setCaseInsensitiveEnumValuesAllowed(true).setUsageHelpWidth(110);
+        return new CommandLine(load)
+                .setExpandAtFiles(false)
+                .setOverwrittenOptionsAllowed(true)
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setUsageHelpWidth(110);
     }
 
     @Override
