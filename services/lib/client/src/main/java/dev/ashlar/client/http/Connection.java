@@ -102,9 +102,9 @@ public record Connection(
                 : path;
     }
 
-    /** Creates a JDK HTTP client with this connection's trust. The caller must close it. */
+    /** Creates a JDK HTTP client with this connection's trust, which loads no CAs for http. The caller must close it. */
     public HttpClient newHttp() {
-        return Tls.client(trust).build();
+        return Tls.client(Optional.of(trust.orElseGet(LazyTls::context))).build();
     }
 
     /** Returns a request builder with the URL of a call and the bearer token. */

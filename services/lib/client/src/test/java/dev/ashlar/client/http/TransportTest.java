@@ -226,6 +226,31 @@ class TransportTest {
         }
     }
 
+    /** A client that had loaded the system's CAs when it was built would refuse the issuer, and not the name. */
+    @Test
+    void theSystemsAuthoritiesAreLoadedByTheFirstConnectionWithTls(@TempDir Path directory) throws Exception {
+        SSLContext tls = selfSigned(directory.resolve("keys.p12"), "dns:other.test");
+        SSLContext system = SSLContext.getDefault();
+        SharedHttp http = new SharedHttp(connection(), Optional.of(connection().newHttp()));
+        SSLContext.setDefault(tls);
+        try (ServerSocket listener =
+                        tls.getServerSocketFactory().createServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Transport transport = new Transport.Pooled(http.use(), connection())) {
+            Thread.ofVirtual().start(new FutureTask<>(() -> {
+                try (Socket socket = listener.accept()) {
+                    return socket.getInputStream().read();
+                }
+            }));
+            URI uri = URI.create("https://127.0.0.1:" + listener.getLocalPort());
+
+            assertThatThrownBy(() -> transport.send(uri, Call.get("/"), LONG))
+                    .isInstanceOf(SSLHandshakeException.class)
+                    .hasMessageContaining("127.0.0.1");
+        } finally {
+            SSLContext.setDefault(system);
+        }
+    }
+
     /** Regression: the alerts of TLS reached a server that had closed, which ended {@code kubectl port-forward}. */
     @Test
     void nothingIsSentAfterARequestOverTls(@TempDir Path directory) throws Exception {
