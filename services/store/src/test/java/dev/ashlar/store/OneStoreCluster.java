@@ -1,6 +1,5 @@
 package dev.ashlar.store;
 
-import dev.ashlar.common.disk.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +24,7 @@ import dev.ashlar.common.cluster.RegisterResponse;
 import dev.ashlar.common.cluster.ReplicaInfo;
 import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreInfo;
+import dev.ashlar.common.disk.DataDirectory;
 
 /** A data directory, and a coordinator of one store: it places every shard on whoever registers. */
 public final class OneStoreCluster implements QuarkusTestResourceLifecycleManager {

@@ -28,6 +28,7 @@ import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.mvcc.ChangeQuery;
+import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.raft.CommandCosts;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
@@ -157,7 +158,7 @@ class JoinedKeysTest {
         kv.one(KvFixture.put("old", "1"));
         etcd(command().setJoining(Joining.getDefaultInstance()));
 
-        assertThat(etcd(command().setPut(etcdPut("b", "2")))).contains("keys of /v1/kv are being added");
+        assertThat(etcd(command().setPut(etcdPut("b", "2")))).contains(EtcdError.JOINING.text());
         kv.one(KvFixture.put("new", "3"));
 
         assertThat(inEtcd()).isEqualTo(Map.of("new", "3"));

@@ -15,13 +15,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.common.disk.DataDirectory;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.Migration;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.GroupStatus;
 import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.Member;
 import dev.ashlar.raft.state.RocksResources;
+import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.store.keyspace.RowCache;
 import dev.ashlar.store.kv.KvStateMachine;
+import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.kv.command.KvCallback;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvSubmission;
@@ -56,9 +61,25 @@ class ExpiryLoopTest {
                 return List.of(replica);
             }
         });
+        byte[] migration = KeyspaceSubmission.encode(KeyspaceCommand.newBuilder()
+                .setStampMs(replica.nowMs())
+                .setMigration(Migration.getDefaultInstance())
+                .build());
+        while (!replica.isMigrated() && group.index < 10) {
+            kv.apply(new LogEntry(++group.index, List.of(migration), List.of()));
+            kv.endOfTurn();
+        }
+        assertThat(replica.isMigrated()).as("setup").isTrue();
         for (int i = 0; i < KEYS; i++) {
             KvCommand put = new KvCommand.Put("k" + i, new byte[0], "text/plain", Precondition.NONE, TTL_MS);
-            group.submit(KvSubmission.of(put, replica.nowMs(), Optional.empty(), KvCallback.NOBODY));
+            group.submit(KvSubmission.of(
+                    put,
+                    DataDirectory.FORMAT,
+                    replica.nowMs(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    KeyspaceRef.KEY_TABLE,
+                    KvCallback.NOBODY));
         }
         nanos.addAndGet(TTL_MS * 1_000_000);
     }
