@@ -5,10 +5,13 @@ import java.io.InputStream;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.constant.MethodTypeDesc;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 
+import static java.lang.constant.ConstantDescs.CD_List;
+import static java.lang.constant.ConstantDescs.CD_Object;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -55,23 +58,25 @@ final class SimRelease extends URLClassLoader {
 
     /**
      * The {@code GroupPort} of 0.7.0 calls two methods that this version's transport lacks, to learn whether a peer knows
-     * a message. Every reachable peer does.
+     * a message. Every reachable peer does. Its queue asks a command for its parts, which are that command alone.
      */
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
-        if (!name.equals(GroupPort.class.getName())) {
+        if (!name.matches(".*\\.(GroupPort|EntryDraft|TenantQueue).*")) {
             return super.findClass(name);
         }
-        ClassTransform toReachable = ClassTransform.transformingMethodBodies((code, element) -> {
+        ClassTransform adapted = ClassTransform.transformingMethodBodies((code, element) -> {
             if (element instanceof InvokeInstruction call
                     && call.name().stringValue().startsWith("knows")) {
                 code.invokeinterface(call.owner().asSymbol(), "isReachable", call.typeSymbol());
+            } else if (element instanceof InvokeInstruction call && call.name().equalsString("parts")) {
+                code.invokestatic(CD_List, "of", MethodTypeDesc.of(CD_List, CD_Object), true);
             } else {
                 code.with(element);
             }
         });
         try (InputStream in = findResource(name.replace('.', '/') + ".class").openStream()) {
-            byte[] bytes = ClassFile.of().transformClass(ClassFile.of().parse(in.readAllBytes()), toReachable);
+            byte[] bytes = ClassFile.of().transformClass(ClassFile.of().parse(in.readAllBytes()), adapted);
             return defineClass(name, bytes, 0, bytes.length);
         } catch (IOException e) {
             throw new ClassNotFoundException(name, e);
