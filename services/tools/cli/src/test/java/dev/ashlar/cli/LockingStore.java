@@ -63,8 +63,9 @@ final class LockingStore implements Closeable {
     private void handle(HttpExchange exchange) throws IOException {
         long nowNanos = System.nanoTime();
         JsonValue asked = JsonValue.parse(exchange.getRequestBody().readAllBytes());
+        boolean isFenced = exchange.getRequestHeaders().containsKey("Ashlar-Fencing");
         Optional<String> answer =
-                answer(exchange.getRequestMethod(), asked.path("owner").asText(), nowNanos);
+                answer(exchange.getRequestMethod(), asked.path("owner").asText(), isFenced, nowNanos);
         if (answer.isEmpty()) {
             try {
                 closed.await();
@@ -83,9 +84,12 @@ final class LockingStore implements Closeable {
     }
 
     /** Status and body. */
-    private synchronized Optional<String> answer(String method, String who, long nowNanos) {
+    private synchronized Optional<String> answer(String method, String who, boolean isFenced, long nowNanos) {
         if (silent) {
             return Optional.empty();
+        }
+        if (isFenced && owner.isEmpty()) {
+            return Optional.of("412 {\"code\":\"fenced\",\"detail\":\"nobody holds the lock\"}");
         }
         if (owner.isPresent() && !owner.get().equals(who)) {
             return Optional.of("409 {\"code\":\"locked\",\"detail\":\"the lock is held by '" + owner.get() + "'\"}");
