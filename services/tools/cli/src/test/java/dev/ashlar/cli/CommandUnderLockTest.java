@@ -159,7 +159,7 @@ class CommandUnderLockTest {
         store.forget();
         assertThat(run.get(60, TimeUnit.SECONDS).exit()).isEqualTo(128 + 9);
         awaitNoWork();
-        // The renewal is fenced, so it has not acquired the lock anew.
+        // The renewal is fenced, so it has not acquired the lock again.
         assertThat(store.owner()).isEmpty();
     }
 
