@@ -100,7 +100,7 @@ public final class MvccKeyspace extends WritableKeyspace {
             case AUTH_CHANGE -> change(request.getAuthChange());
             case RESTORATION -> restore(request.getRestoration(), nowMs);
             case JOINING -> CompactionResponse.getDefaultInstance();
-            case CREATION, DELETION, MIGRATION, REQUEST_NOT_SET ->
+            case CREATION, DELETION, MIGRATION, KEY_EXPIRY, REQUEST_NOT_SET ->
                 throw new IOException("a command of a newer version is in the log");
         };
     }

@@ -11,8 +11,13 @@ import dev.ashlar.store.membership.ReadyState;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * Tracks the store's startup, during which a missing keyspace is a retryable 503 instead of a 409, which clients do not
- * retry. The leader may not have created the keyspaces declared in the configuration yet.
+ * Tracks the store's startup, during which two errors are sent as a retryable 503 instead of a 409, which clients do
+ * not retry. Both may be temporary in a new cluster:
+ *
+ * <ul>
+ *   <li>The request needs a newer data format. A new disk has format 4 until the store has heard of the cluster's.
+ *   <li>The keyspace does not exist. The leader may not have created the keyspaces declared in the configuration yet.
+ * </ul>
  *
  * <p>Thread-safe.
  */
@@ -48,16 +53,28 @@ public class StoreStart {
         awaitsKeyspaces = false;
     }
 
+    /** Whether this store knows that the cluster is finalized at this data format or a newer one. */
+    public boolean hasFormat(int format) {
+        return replicas.format() >= format;
+    }
+
     /**
-     * Throws an {@link ApiException} unless the cluster has been upgraded to a data format above 4. The error
+     * Throws {@code conflict}, with the advice to finalize, unless the cluster has at least this data format. The error
      * is a retryable 503 if this store cannot tell yet, for example while it starts.
      *
-     * @param refusal the error message if the cluster's format is definitely older
+     * @param feature the subject of the message, such as "a ttl in a keyspace"
      */
-    public void requireFormat(int format, String refusal) {
-        if (replicas.format() < format) {
-            throw hasCaughtUp() && map.confirmed() ? new ApiException(ErrorCode.CONFLICT, refusal) : starting();
+    public void requireFormat(int format, String feature) {
+        if (hasFormat(format)) {
+            return;
         }
+        if (!hasCaughtUp() || !map.isBelowFormat(format)) {
+            throw starting();
+        }
+        throw new ApiException(
+                ErrorCode.CONFLICT,
+                feature + " needs data format " + format + ", and this cluster has format " + replicas.format()
+                        + ". Nothing was changed; finish the upgrade with `ashlar finalize`");
     }
 
     public static ApiException starting() {

@@ -15,7 +15,6 @@ import dev.ashlar.raft.state.RocksResources;
 import dev.ashlar.store.keyspace.RowCache;
 import dev.ashlar.store.kv.KvStateMachine;
 import dev.ashlar.store.kv.KvView;
-import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.legacy.Formats1To3;
 import dev.ashlar.store.replica.Replicas;
 
@@ -54,7 +53,7 @@ public final class OfflineStates implements AutoCloseable {
             if (view.hasStaleRestoreMark()) {
                 mark = ShardManifest.RESTORE_DONE + mark.substring(ShardManifest.RESTORE_BEGUN.length());
             }
-            int format = state.reader().keyTable().isComplete() ? KeyTableStatus.FORMAT : KeyTableStatus.FORMAT - 1;
+            int format = state.reader().keyTable().dataFormat();
             return new ShardManifest(
                     shard, format, String.valueOf(RocksDB.rocksdbVersion()), view.revision(), keys, keyspaces, mark);
         }

@@ -8,6 +8,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
@@ -50,6 +51,17 @@ public final class KeyspaceSubmission implements Command {
         this.term = term;
         this.callback = callback;
         this.bytes = encode(command);
+    }
+
+    /**
+     * Completes a command on the leader. Below data format 5 a command names no format, as in release 0.7.0.
+     *
+     * @param format data format at which the cluster is finalized
+     */
+    public static KeyspaceCommand stamped(KeyspaceCommand.Builder command, long nowMs, int format) {
+        return command.setStampMs(nowMs)
+                .setFormat(format < DataDirectory.FORMAT_5 ? 0 : Math.min(format, DataDirectory.FORMAT))
+                .build();
     }
 
     /** The bytes of a command in the log. */
@@ -109,7 +121,7 @@ public final class KeyspaceSubmission implements Command {
     public Priority priority() {
         return switch (command.getRequestCase()) {
             case LEASE_KEEP_ALIVE -> Priority.KEEP_ALIVE;
-            case LEASE_EXPIRY, CLEANING -> Priority.EXPIRY;
+            case LEASE_EXPIRY, KEY_EXPIRY, CLEANING -> Priority.EXPIRY;
             default -> Priority.NORMAL;
         };
     }

@@ -58,6 +58,9 @@ public final class KvStateMachine extends KeyspaceStateMachine {
     /** Version of the rows once they have a key table. */
     private static final int KEY_TABLE_VERSION = 2;
 
+    /** Version of the rows once a command of data format 5 was applied. */
+    private static final int FORMAT_5_VERSION = 3;
+
     /** Limits of what a shard remembers. All replicas must have the same. */
     record Windows(long answersMax, long answerMs, History.Window history, Retention.Window versions) {
         static final Windows DEFAULT = new Windows(
@@ -91,7 +94,7 @@ public final class KvStateMachine extends KeyspaceStateMachine {
 
     KvStateMachine(RocksResources resources, RowCache cache, OlderFormats older, Path directory, Windows windows)
             throws IOException {
-        super(resources, cache, directory, FIRST_VERSION, KEY_TABLE_VERSION);
+        super(resources, cache, directory, FIRST_VERSION, FORMAT_5_VERSION);
         this.older = older;
         this.windows = windows;
         reader = new ShardReader(database(), visibleKeyspaces(), older, expiries);
@@ -181,6 +184,7 @@ public final class KvStateMachine extends KeyspaceStateMachine {
 
     @Override
     protected Applied apply(KeyspaceCommand command, long nowMs) throws IOException {
+        recordFormat(command.getFormat());
         if (!command.hasMigration()) {
             return keys.apply(command);
         }
@@ -221,6 +225,13 @@ public final class KvStateMachine extends KeyspaceStateMachine {
         countersChanged |= history.endOfEntry(counters, batch());
     }
 
+    /** From the first command of data format 5 on, older releases refuse the rows, and checkpoints name that format. */
+    private void recordFormat(int format) {
+        if (keys.raiseFormat(format)) {
+            raiseFormat(FORMAT_5_VERSION);
+        }
+    }
+
     /** Returns the time that a command took. */
     private long endCommand(KvEnvelope envelope) {
         KvCommand command = envelope.command();
@@ -237,6 +248,7 @@ public final class KvStateMachine extends KeyspaceStateMachine {
     }
 
     private KvResult apply(KvEnvelope envelope) throws IOException {
+        recordFormat(envelope.format());
         KvResult result = answer(envelope);
         keys.store().endCommand();
         keyspaceChanged(Keyspaces.DEFAULT);

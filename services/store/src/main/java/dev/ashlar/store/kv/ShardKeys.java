@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 import dev.ashlar.common.backup.UnfinishedRestore;
+import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.proto.JoinState;
@@ -123,6 +124,18 @@ final class ShardKeys {
             set(row.orElseThrow().toBuilder().setClosed(!wasBeingCopied).build());
         }
         return applied;
+    }
+
+    /** Records the data format of a command, and returns whether the shard had an older one. */
+    boolean raiseFormat(int format) {
+        if (format < DataDirectory.FORMAT_5
+                || row.isEmpty()
+                || row.get().getMigrating()
+                || row.get().getFormat() >= format) {
+            return false;
+        }
+        set(row.get().toBuilder().setFormat(format).build());
+        return true;
     }
 
     private boolean isBeingCopied() {

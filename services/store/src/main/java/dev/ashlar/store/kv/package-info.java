@@ -13,6 +13,7 @@
  * names the format by whose rules it is applied. For the changes in format 2 see
  * {@link dev.ashlar.store.kv.IdempotencyWindow#keeps}, for format 3 {@link dev.ashlar.store.keyspace}. Format 4 keeps
  * the keys in the MVCC table of a keyspace ({@link dev.ashlar.store.kv.TableStore}). A command in the log of each shard
- * switches to it, and {@link dev.ashlar.store.legacy} applies the entries before that one.
+ * switches to it, and {@link dev.ashlar.store.legacy} applies the entries before that one. Format 5 needs no
+ * migration: it gives every keyspace the whole HTTP API, and versions the time of their change.
  */
 package dev.ashlar.store.kv;

@@ -45,6 +45,7 @@ public class ClusterMap {
     private volatile boolean confirmed;
     private volatile SeedState seeding = SeedState.UNKNOWN;
     private volatile int replicasWanted;
+    private volatile int finalizedFormat;
     private volatile Runnable onUpdate = () -> {};
     private MapFile file;
     /** Fingerprint of the state in the file. */
@@ -92,6 +93,14 @@ public class ClusterMap {
     /** Whether a coordinator has responded to a heartbeat of this process. Until then the map is that of the disk. */
     public boolean confirmed() {
         return confirmed;
+    }
+
+    /**
+     * Whether a coordinator has said that the cluster is below a data format. The format of this store's disk does not
+     * tell: the store raises it later, and a new disk has format 4 in every cluster.
+     */
+    public boolean isBelowFormat(int format) {
+        return confirmed && finalizedFormat < format;
     }
 
     /** Number of shards of the cluster; 0 while it is unknown. */
@@ -165,6 +174,7 @@ public class ClusterMap {
                 newMap ? response.shards() : old.map(),
                 stores,
                 addressesOf(coordinators, old.coordinators()));
+        finalizedFormat = response.format(); // before the map, which may make the store ready
         view = view(state);
         replicasWanted = response.replicasWanted();
         seeding = SeedState.of(response.seed());

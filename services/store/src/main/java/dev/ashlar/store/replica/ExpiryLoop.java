@@ -124,8 +124,8 @@ public class ExpiryLoop {
             return false;
         }
         RoundResults result = new RoundResults(1);
-        KeyspaceCommand.Builder cleaning = KeyspaceRound.cleaning(number);
-        replica.group().submit(new KeyspaceSubmission(cleaning.setStampMs(nowMs).build(), result));
+        KeyspaceCommand cleaning = KeyspaceSubmission.stamped(KeyspaceRound.cleaning(number), nowMs, replicas.format());
+        replica.group().submit(new KeyspaceSubmission(cleaning, result));
         return result.allApplied();
     }
 

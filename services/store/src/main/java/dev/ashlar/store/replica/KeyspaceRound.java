@@ -91,7 +91,7 @@ final class KeyspaceRound {
         for (KeyspaceCommand.Builder command : commands) {
             replica.group()
                     .submit(new KeyspaceSubmission(
-                            command.setStampMs(replica.nowMs()).build(), results));
+                            KeyspaceSubmission.stamped(command, replica.nowMs(), replicas.format()), results));
         }
     }
 

@@ -16,6 +16,7 @@ import dev.ashlar.etcd.proto.Compare;
 import dev.ashlar.etcd.proto.CopyStep;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
 import dev.ashlar.etcd.proto.Joining;
+import dev.ashlar.etcd.proto.KeyExpiry;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCreation;
 import dev.ashlar.etcd.proto.KeyspaceDeletion;
@@ -91,6 +92,11 @@ final class CommandsAtLimits {
                         .setLeaseExpiry(LeaseExpiry.newBuilder()
                                 .setLease(AT_ONCE + i)
                                 .setExpiresAtMs(KvFixture.START_MS + 1_000L * DataAtLimits.TTL_S)));
+            case KEY_EXPIRY ->
+                many(i -> command()
+                        .setKeyExpiry(KeyExpiry.newBuilder()
+                                .setKey(ByteString.copyFromUtf8(name(i)))
+                                .setExpiresAtMs(KvFixture.START_MS)));
             case CLEANING ->
                 many(i -> command().setCleaning(Cleaning.getDefaultInstance())).limit(8);
             case AUTH_CHANGE ->

@@ -43,11 +43,14 @@ import java.util.stream.Stream;
 public final class DataDirectory implements AutoCloseable {
     /**
      * The newest format that this version reads. The code that a format has changed describes the change: for formats 2
-     * to 4 see {@code store.kv}.
+     * to 5 see {@code store.kv}.
      */
-    public static final int FORMAT = 4;
+    public static final int FORMAT = 5;
 
-    /** The format of a new directory and of a new cluster, and the oldest one that serves clients. */
+    /** The first format in which every keyspace has the whole HTTP API. It needs no migration from format 4. */
+    public static final int FORMAT_5 = 5;
+
+    /** The format of a new directory, and the oldest one that serves clients. */
     public static final int FORMAT_AT_FIRST = 4;
 
     /** System property with which a test makes this build behave like a later version. */

@@ -97,9 +97,10 @@ public class LocalWrites {
         Promise<Applied> answer = Promise.promise();
         Context context = vertx.getOrCreateContext();
         long deadline = vertx.setTimer(Limits.WRITE_TIMEOUT_MS, late -> answer.tryFail(EtcdError.TIMEOUT.exception()));
+        KeyspaceCommand stamped = KeyspaceSubmission.stamped(command, replica.nowMs(), store.format());
         replica.group()
                 .submit(new KeyspaceSubmission(
-                        command.setStampMs(replica.nowMs()).build(), term, new KeyspaceSubmission.Callback() {
+                        stamped, term, new KeyspaceSubmission.Callback() {
                             @Override
                             public void applied(Applied applied) {
                                 context.runOnContext(now -> answer.tryComplete(applied));

@@ -66,6 +66,11 @@ public class ThisStore {
         this.diskBytes = diskBytes(new File(config.dataDir()).getAbsoluteFile());
     }
 
+    /** The data format whose rules new writes follow. */
+    int format() {
+        return replicas.format();
+    }
+
     /** Size of the file system of a directory, which may not have been created yet. */
     private static long diskBytes(File directory) {
         return directory.exists() || directory.getParentFile() == null

@@ -79,7 +79,7 @@ public record CommandWeight(int scope, int operations) {
         }
         return switch (KeyspaceCommand.RequestCase.forNumber(WireFormat.getTagFieldNumber(tag))) {
             case PUT -> new CommandWeight(scope, operations(in, tag, Part.PUT));
-            case LEASE_GRANT, LEASE_KEEP_ALIVE -> new CommandWeight(scope, 1);
+            case LEASE_GRANT, LEASE_KEEP_ALIVE, KEY_EXPIRY -> new CommandWeight(scope, 1);
             case DELETE_RANGE -> new CommandWeight(scope, operations(in, tag, Part.DELETION));
             case TXN -> new CommandWeight(scope, operations(in, tag, Part.TXN));
             case COMPACTION, LEASE_REVOKE, LEASE_EXPIRY, CLEANING, AUTH_CHANGE, RESTORATION ->

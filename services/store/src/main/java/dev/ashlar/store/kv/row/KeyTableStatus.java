@@ -70,6 +70,11 @@ public record KeyTableStatus(Optional<KeyTableRow> row, long nextCleaningMs, boo
                         + " interrupted ashlar migrate continues when it is repeated");
     }
 
+    /** The oldest data format that describes the shard's rows: the newest one of a command that it has applied. */
+    public int dataFormat() {
+        return isComplete() ? Math.max(FORMAT, row.orElseThrow().getFormat()) : FORMAT - 1;
+    }
+
     /** Whether all keys are in the table. */
     public boolean isComplete() {
         return row.isPresent() && !row.get().getMigrating();
