@@ -48,7 +48,8 @@ public final class KeyspaceReset {
     }
 
     /**
-     * Deletes the next replaced versions and deletions, and frees their quota.
+     * Deletes the next replaced versions and deletions, and frees their quota. Also forgets the positions of a cleaning
+     * and of a copy from etcd, which may name deleted keys.
      *
      * @param from the result of the previous step; empty for the first
      * @return empty after the last step
@@ -58,7 +59,10 @@ public final class KeyspaceReset {
         Cleaner cleaner = new Cleaner(keyspace, Long.MAX_VALUE);
         ByteString next = cleaner.step(from, keyspace.revision() + 1);
         keyspace.command.moveTo(table);
-        write(keyspace.counters.toBuilder().setBytes(keyspace.bytes() - cleaner.freedBytes()));
+        write(keyspace.counters.toBuilder()
+                .setBytes(keyspace.bytes() - cleaner.freedBytes())
+                .clearCleanedTo()
+                .clearCopy());
         return next;
     }
 

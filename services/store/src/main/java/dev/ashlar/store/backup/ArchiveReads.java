@@ -14,6 +14,7 @@ import dev.ashlar.backup.archive.ArchivedEntry;
 import dev.ashlar.backup.archive.EntryRun;
 import dev.ashlar.backup.archive.Mark;
 import dev.ashlar.backup.archive.Position;
+import dev.ashlar.common.backup.ShardManifest;
 import dev.ashlar.common.cluster.ReplicaCheck;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
@@ -25,7 +26,6 @@ import dev.ashlar.raft.Scope;
 import dev.ashlar.raft.SnapshotFiles;
 import dev.ashlar.raft.transport.SnapshotStream;
 import dev.ashlar.store.forward.LeaderWait;
-import dev.ashlar.store.kv.KvStateMachine;
 import dev.ashlar.store.kv.KvView;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
@@ -126,7 +126,8 @@ final class ArchiveReads {
     /**
      * Writes a checkpoint with every entry that was committed before the call, and returns its index.
      *
-     * @param isBackup whether the checkpoint's manifest follows, and an unfinished restore refuses it
+     * @param isBackup whether the checkpoint is cleaned, its manifest follows, and an unfinished restore refuses it.
+     *     The archiver's checkpoint stays exact, since the log is replayed on it
      */
     long writeCheckpoint(Replica replica, boolean isBackup, OutputStream out) throws IOException {
         if (!replica.mayAnswerReads()) {
@@ -140,6 +141,10 @@ final class ArchiveReads {
             }
         }
         try (SnapshotFiles files = replica.group().checkpoint()) {
+            Optional<ShardManifest> manifest = isBackup
+                    ? Optional.of(CleanCheckpoint.clean(
+                            files, replica.shard(), CleanCheckpoint.TIME_MAX, this::checkDiskSpace))
+                    : Optional.empty();
             SnapshotStream.write(files, new FilterOutputStream(out) {
                 @Override
                 public void write(byte[] bytes, int offset, int length) throws IOException {
@@ -147,15 +152,8 @@ final class ArchiveReads {
                     out.write(bytes, offset, length);
                 }
             });
-            if (isBackup) {
-                // Opening changes the directory, so the manifest comes last.
-                try (OfflineStates states = new OfflineStates();
-                        KvStateMachine state = states.open(files.directory())) {
-                    if (state.appliedIndex() != files.index()) {
-                        throw new IOException("the replica was removed while its checkpoint was sent");
-                    }
-                    OfflineStates.manifest(state, replica.shard()).writeTo(out);
-                }
+            if (manifest.isPresent()) {
+                manifest.get().writeTo(out);
             }
             return files.index();
         }

@@ -142,8 +142,8 @@ public final class KvStateMachine extends KeyspaceStateMachine {
     }
 
     /**
-     * Changes and writes rows outside of the log, for the {@link SeedReset}. No entry may follow before
-     * {@link #reload}.
+     * Changes and writes rows outside of the log, for the {@link CheckpointScrub} and the {@link SeedReset}. No entry may
+     * follow before {@link #reload}.
      */
     <T> T edit(Edit<T> edit) throws IOException {
         T result = edit.apply(rows());

@@ -14,7 +14,7 @@ import dev.ashlar.store.kv.command.KvCommandCodec;
 import dev.ashlar.store.kv.command.KvEnvelope;
 import dev.ashlar.store.kv.command.Precondition;
 
-/** Applies commands to the shard of a seed, which has no log yet. A refused command changes nothing, in silence. */
+/** Applies commands to a seed or a checkpoint, which has no log. A refused command changes nothing, in silence. */
 record SeedEntries(KvStateMachine state) {
     /** Entries that a seed skips, so that an empty learner never seems to have almost caught up. */
     private static final long SKIPPED_ENTRIES = 1_000_000;

@@ -34,6 +34,7 @@ import dev.ashlar.common.backup.SnapshotRecords;
 import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.cluster.Phase;
 import dev.ashlar.common.cluster.StoreState;
+import dev.ashlar.common.error.ErrorCode;
 
 /**
  * Downloads a checkpoint shard by shard, and verifies it while it arrives. Each shard comes from a replica itself: from
@@ -44,7 +45,7 @@ import dev.ashlar.common.cluster.StoreState;
  * first byte the download then continues with that replica. Later it ends with {@link Download.StalledException}.
  */
 public final class CheckpointDownload implements Download.Source {
-    /** A store flushes its state before the first byte, and counts its keys before the manifest. */
+    /** A store cleans its checkpoint and counts the keys before the first byte. */
     private static final Duration SILENCE_MAX = Duration.ofMinutes(10);
 
     private static final Duration SICK_SILENCE_MAX = Duration.ofSeconds(30);
@@ -152,7 +153,7 @@ public final class CheckpointDownload implements Download.Source {
                 }
             }
             Optional<Answer> lasting = refusals.stream()
-                    .filter(refusal -> refusal.status() < 429)
+                    .filter(refusal -> refusal.status() < 429 || suggestsLogicalBackup(Problem.of(refusal)))
                     .max(Comparator.comparingInt(Answer::status));
             if (lasting.isPresent()) {
                 throw Problem.of(lasting.get());
@@ -166,6 +167,13 @@ public final class CheckpointDownload implements Download.Source {
             }
             TimeUnit.MILLISECONDS.sleep(500);
         }
+    }
+
+    /** Whether a store may have lacked the space or the time to clean its checkpoint. */
+    public static boolean suggestsLogicalBackup(AshlarException refusal) {
+        return refusal.known()
+                .filter(code -> code == ErrorCode.DISK_FULL || code == ErrorCode.CONFLICT)
+                .isPresent();
     }
 
     /** Advice for a client that reaches only stores without the shard. They forward a logical backup, and no checkpoint. */

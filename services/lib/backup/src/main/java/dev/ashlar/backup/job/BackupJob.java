@@ -29,8 +29,9 @@ import dev.ashlar.common.disk.FreeSpace;
  *
  * <ol>
  *   <li>Delete the partial files of earlier runs that were killed, since they take the disk space of this one.
- *   <li>Download a backup. If the volume is full, verify and measure a backup without saving it. Only if that one is
- *       usable and can fit, delete the oldest backups and try again. Never delete the newest.
+ *   <li>Download a backup, and a logical one if the stores cannot clean a checkpoint. If the volume is full, verify and
+ *       measure a backup without saving it. Only if that one is usable and can fit, delete the oldest backups and try
+ *       again. Never delete the newest.
  *   <li>Discard a backup without keys: after a loss of data such backups would push out the good ones.
  *   <li>Delete all backups but the newest ones, and copy them to the bucket ({@link BucketCopies}).
  * </ol>
@@ -56,7 +57,8 @@ final class BackupJob {
     private final boolean isBeforeRestore;
     private final int keptInVolume;
     private final int keptInBucket;
-    private final boolean makesCheckpoints;
+    /** Turns false when the stores refuse a checkpoint. */
+    private boolean makesCheckpoints;
 
     private BackupJob(Path directory, JobSettings settings, boolean isBeforeRestore, JobReport report)
             throws IOException {
@@ -135,6 +137,14 @@ final class BackupJob {
         while (true) {
             try {
                 return Download.toPart(part, source(stores, "backup"));
+            } catch (AshlarException refused) {
+                if (!makesCheckpoints || !CheckpointDownload.suggestsLogicalBackup(refused)) {
+                    throw refused;
+                }
+                System.out.println("backup: making a logical backup, since no store sends a checkpoint: "
+                        + refused.getMessage());
+                makesCheckpoints = false;
+                continue;
             } catch (IOException e) {
                 if (FreeSpace.of(directory) >= FULL_BYTES) {
                     throw e;

@@ -102,7 +102,7 @@ final class CheckpointWriter {
     /**
      * Fails if the count lacks keys of the checkpoint. The manifest also counts the keys of a lease that was being revoked,
      * which the seeding deletes, and keys that have expired since. So only the converted file can prove that keys are
-     * missing.
+     * missing, or that none is.
      */
     void check(String name, KeyspaceRows.Count found) throws IOException, InterruptedException {
         long fewer = savedKeys(name) + addedRecords(name, backup) - found.keys();
@@ -117,9 +117,9 @@ final class CheckpointWriter {
                         + " the keys stay closed. Start the cluster with empty disks, and repeat the restore.");
             }
         } catch (Conversion.ImpossibleException impossible) {
-            tally.notes.accept(
-                    "the keyspace " + name + " has fewer keys than the checkpoint lists, as it does when keys expire."
-                            + " That is unverified: " + impossible.getMessage());
+            throw new RefusedException("the keyspace " + name + " has " + fewer + " keys fewer than the checkpoint"
+                    + " lists, so the keys stay closed until it is known that those have expired: "
+                    + impossible.getMessage() + ". Then repeat the restore.");
         }
     }
 

@@ -227,6 +227,22 @@ class BackupJobTest {
         assertThat(named).containsExactly("c");
     }
 
+    @ParameterizedTest
+    @CsvSource({"503, disk_full, 0", "409, conflict, 0", "403, forbidden, 3"})
+    void aLogicalBackupReplacesACheckpointThatCannotBeCleaned(int status, String code, int exit) throws IOException {
+        store.createContext("/v1/cluster", exchange -> FakeS3.send(exchange, 200, """
+                {"cluster_id":"c","stores":[{"name":"s","http_address":"127.0.0.1:%d"}],"shards":[{"shard":0}]}
+                """.formatted(store.getAddress().getPort())));
+        store.createContext("/v1/archive", exchange -> FakeS3.send(exchange, status, "{\"code\":\"" + code + "\"}"));
+
+        assertThat(run("admin", "7", Map.of("ASHLAR_CHECKPOINT", "true"))).isEqualTo(exit);
+
+        assertThat(files()).hasSize(exit == 0 ? 1 : 0);
+        for (String name : files()) {
+            assertThat(directory.resolve(name)).hasBinaryContent(backup);
+        }
+    }
+
     @Test
     void missingTokenFailsTheBackup() throws IOException {
         assertThat(run("", "7")).isEqualTo(3);

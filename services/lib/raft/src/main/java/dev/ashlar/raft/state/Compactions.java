@@ -252,7 +252,8 @@ public final class Compactions {
         File disk = directory.toFile();
         long freeBytes = disk.getUsableSpace();
         if (freeBytes < FREE_BYTES_MIN) {
-            throw new IOException("less than " + (FREE_BYTES_MIN >> 20) + " MiB of disk space are free");
+            throw new StateDiskFullException(
+                    "less than " + (FREE_BYTES_MIN >> 20) + " MiB of disk space are free", null);
         }
         CompactRangeOptions options = new CompactRangeOptions()
                 .setExclusiveManualCompaction(false)
@@ -272,11 +273,9 @@ public final class Compactions {
             db.compactRange(null, request.low(), request.high(), options);
         } catch (RocksDBException e) {
             if (StateFaults.isIncomplete(e)) {
-                throw new IOException(
-                        database.isClosing()
-                                ? "the state is being closed or replaced"
-                                : "the compaction needs over half of the free disk space",
-                        e);
+                throw database.isClosing()
+                        ? new IOException("the state is being closed or replaced", e)
+                        : new StateDiskFullException("the compaction needs over half of the free disk space", e);
             }
             throw e;
         } finally {

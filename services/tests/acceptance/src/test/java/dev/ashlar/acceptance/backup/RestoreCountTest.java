@@ -1,7 +1,10 @@
 package dev.ashlar.acceptance.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -14,8 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.acceptance.backup.AshlarCli.Ran;
 import dev.ashlar.acceptance.cluster.ClusterSize;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** A restore whose count lacks a single key leaves the keys closed, and its advice brings all data back. */
 @Tag("checkpoints")
@@ -66,6 +67,24 @@ class RestoreCountTest {
 
             target.ashlar("restore", logical, "--resume").ends(0);
 
+            checkKeys(target, 200);
+        }
+    }
+
+    /** Regression: the restore opened the keys, and ended with 0. */
+    @Test
+    void aLowCountThatCannotBeCheckedLeavesTheKeysClosed() throws IOException {
+        try (CheckpointCluster target = CheckpointCluster.waiting("count-unchecked", SIZE);
+                RestoreProxy proxy = new RestoreProxy(target.store().ports().url())) {
+            proxy.undercount("team");
+            Map<String, String> withoutScratch = new HashMap<>(environment(proxy));
+            withoutScratch.put("ASHLAR_SORT_DIR", directory.resolve("absent").toString());
+
+            Ran restore = AshlarCli.runInProcess(withoutScratch, "restore", checkpoint);
+
+            assertThat(restore.ends(3)).contains("the keyspace team has 1 keys fewer", "ASHLAR_SORT_DIR");
+            checkKeys(target, 503);
+            target.ashlar("restore", checkpoint).ends(0);
             checkKeys(target, 200);
         }
     }

@@ -53,7 +53,7 @@ public final class BackupCommand implements Command {
                 .flag(
                         "--checkpoint",
                         "Copy the replicas' files instead of reading each key. That is faster, and so is the restore into a"
-                                + " cluster that waits for it. The file also has deleted values that were not compacted yet.")
+                                + " cluster that waits for it. A store needs free disk space to remove the deleted values from its copy.")
                 .flag("--verify", "Check FILE, which exists; needs no cluster.")
                 .option(
                         ExcludedKeyspaces.OPTION,
