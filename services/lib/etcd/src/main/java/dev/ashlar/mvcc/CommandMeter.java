@@ -76,7 +76,7 @@ public final class CommandMeter {
                     isExact && command.hasTxn() ? EtcdTxn.chosenSteps(keyspace, command.getTxn()) : steps(command);
             for (KeyRange range : disjointDeletions(steps)) {
                 keyspace.versions.newestIn(range, found -> {
-                    size.add(found.key(), found.version().getLease() != 0);
+                    size.add(found.key(), found.version());
                     return size.bytes() <= bytesMax;
                 });
                 if (size.bytes() > bytesMax) {
@@ -126,6 +126,9 @@ public final class CommandMeter {
     public List<ByteString> changedKeys(KeyspaceCommand command) throws IOException {
         if (endsLease(command)) {
             return keyspace.leases.keys(lease(command), (int) MvccKeyspace.CLEANING_DEBT_MAX);
+        }
+        if (command.hasKeyExpiry()) {
+            return List.of(command.getKeyExpiry().getKey());
         }
         return steps(command).stream()
                 .filter(step -> step.hasRequestPut() || step.hasRequestDeleteRange())

@@ -2,6 +2,8 @@ package dev.ashlar.mvcc;
 
 import com.google.protobuf.ByteString;
 
+import dev.ashlar.etcd.proto.KeyVersion;
+
 /** The rows that deleting keys writes, all of which are in memory until their log entry is written. Not thread-safe. */
 public final class DeletionSize {
     /**
@@ -27,10 +29,15 @@ public final class DeletionSize {
         return Runtime.getRuntime().maxMemory() / HEAP_SHARE;
     }
 
-    void add(ByteString key, boolean hasLease) {
+    void add(ByteString key, KeyVersion version) {
+        add(key, version.getLease() != 0 || version.getExpiresAtMs() != 0);
+    }
+
+    /** @param expires whether the key has a further row for its lease or its ttl */
+    void add(ByteString key, boolean expires) {
         keys++;
         bytes += OTHER_BYTES
-                + (long) key.size() * (hasLease ? ROWS_PER_KEY + 1 : ROWS_PER_KEY)
+                + (long) key.size() * (expires ? ROWS_PER_KEY + 1 : ROWS_PER_KEY)
                 + 2L * RowKeys.zeros(key);
     }
 

@@ -17,6 +17,7 @@ import dev.ashlar.etcd.proto.HashKVResponse;
 import dev.ashlar.etcd.proto.HashResponse;
 import dev.ashlar.etcd.proto.JoinState;
 import dev.ashlar.etcd.proto.KeyCount;
+import dev.ashlar.etcd.proto.KeyExpiry;
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.etcd.proto.LeaseExpiry;
@@ -56,6 +57,11 @@ public class Keyspace {
     protected final LeaseTable leases;
     protected KeyspaceCounters counters;
     final ReadBudget budget;
+    final TtlTable ttls;
+
+    /** The time that the versions of the present command record; 0 for none. */
+    long atMs;
+
     private CachedChanges cache = CachedChanges.NONE;
     /** Null while lists share no counts. */
     private RangeCounts counts;
@@ -66,6 +72,7 @@ public class Keyspace {
         this.budget = budget;
         this.versions = new Versions(command, rows, budget);
         this.leases = new LeaseTable(command, rows);
+        this.ttls = new TtlTable(command, rows);
         this.counters = counters(table, number);
     }
 
@@ -410,6 +417,14 @@ public class Keyspace {
      */
     public List<LeaseExpiry> dueLeases(long fromMs, long nowMs, int max) throws IOException {
         return isBeingRestored() ? List.of() : leases.due(fromMs, nowMs, max);
+    }
+
+    /**
+     * Returns up to {@code max} keys whose ttl ends between two times, both included, the earliest first. The leader
+     * proposes their expiry. A key table returns none.
+     */
+    public List<KeyExpiry> expiringKeys(long fromMs, long toMs, int max) throws IOException {
+        return ttls.between(fromMs, toMs, max);
     }
 
     /** When the next lease expires after a time; {@link Long#MAX_VALUE} without one. */

@@ -1,13 +1,10 @@
 package dev.ashlar.mvcc;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 
 import com.google.protobuf.ByteString;
 
 import dev.ashlar.common.backup.BackupReader;
-import dev.ashlar.etcd.proto.KeyVersion;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
 
 /**
@@ -33,18 +30,7 @@ public final class KeyspaceReset {
 
     /** Sets the time at which a key with a ttl expires. */
     public void setExpiry(ByteString key, long expiresAtMs) throws IOException {
-        byte[] row = rows.newest(key);
-        // Scans for the row, because a get would drop the row's copy of the value.
-        List<byte[]> found = new ArrayList<>();
-        table.scan(row, RowKeys.after(row), (_, version) -> found.add(version));
-        for (byte[] version : found) {
-            table.put(
-                    row,
-                    KeyVersion.parseFrom(version).toBuilder()
-                            .setExpiresAtMs(expiresAtMs)
-                            .build()
-                            .toByteArray());
-        }
+        new TtlTable(table, rows).setExpiry(key, expiresAtMs);
     }
 
     /**

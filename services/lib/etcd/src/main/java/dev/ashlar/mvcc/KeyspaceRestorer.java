@@ -6,6 +6,7 @@ import java.util.Optional;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.backup.BackupReader;
+import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.etcd.proto.AuthRow;
 import dev.ashlar.etcd.proto.KeyChange;
 import dev.ashlar.etcd.proto.KeyValue;
@@ -20,6 +21,7 @@ import dev.ashlar.etcd.proto.SavedRow;
  *
  * <ol>
  *   <li>Every key comes back with its revisions, which clients compare, and every lease with its whole time to live.
+ *       The remaining ttl of a key runs from the arrival of its row, but no key expires before the restore ends.
  *   <li>The keyspace continues at a higher revision than the saved one can have reached later, and all history before
  *       it is compacted. So a watch that began before the restore must start over, as after a restore of etcd with
  *       {@code --bump-revision} and {@code --mark-compacted}.
@@ -39,15 +41,17 @@ final class KeyspaceRestorer {
     private final Versions versions;
     private final LeaseTable leases;
     private final Sequencer sequencer;
+    private final boolean takesTtls;
     private int firstRevisionChanges;
 
-    KeyspaceRestorer(Keyspace keyspace, Sequencer sequencer) {
+    KeyspaceRestorer(Keyspace keyspace, Sequencer sequencer, int format) {
         this.keyspace = keyspace;
         this.table = keyspace.command;
         this.rows = keyspace.rows;
         this.versions = keyspace.versions;
         this.leases = keyspace.leases;
         this.sequencer = sequencer;
+        this.takesTtls = format >= DataDirectory.FORMAT_5;
     }
 
     /**
@@ -61,6 +65,9 @@ final class KeyspaceRestorer {
         if (saved.stream().anyMatch(row -> row.getRowCase() == SavedRow.RowCase.ROW_NOT_SET)) {
             throw EtcdError.NOT_A_REQUEST.exception();
         }
+        if (takesTtls && !saved.stream().map(SavedRow::getKey).allMatch(this::hasValidTtl)) {
+            throw EtcdError.NOT_A_REQUEST.exception();
+        }
         beginUnlessContinued(part, auth);
         KeyspaceCounters counters = keyspace.counters;
         if (part.getOnlyCheck() || !counters.getRestoring()) {
@@ -70,7 +77,7 @@ final class KeyspaceRestorer {
         firstRevisionChanges = counters.getRestoredChanges();
         for (SavedRow row : saved) {
             if (row.hasKey()) {
-                bytes += restore(row.getKey());
+                bytes += restore(row.getKey(), nowMs);
             } else if (row.hasLease()) {
                 leases.renew(row.getLease().getId(), row.getLease().getTtlS(), nowMs);
             } else if (row.hasAuth()) {
@@ -85,6 +92,16 @@ final class KeyspaceRestorer {
                 .setBytes(bytes)
                 .setUsed(counters.getUsed() || saved.stream().anyMatch(SavedRow::hasKey))
                 .build();
+    }
+
+    /** A key table gets its keys with a ttl through {@code /v1/kv}. */
+    private boolean hasValidTtl(SavedKey saved) {
+        long ttlMs = saved.getTtlMs();
+        return ttlMs == 0
+                || (sequencer == Sequencer.NONE
+                        && ttlMs > 0
+                        && ttlMs <= Limits.TTL_MS_MAX
+                        && saved.getKv().getLease() == 0);
     }
 
     /**
@@ -115,12 +132,16 @@ final class KeyspaceRestorer {
      * Restores one key. Returns by how many bytes the stored changes have grown, which allows for a part that arrives
      * twice.
      */
-    private int restore(SavedKey saved) throws IOException {
+    private int restore(SavedKey saved, long nowMs) throws IOException {
         KeyValue kv = saved.getKv();
         Optional<KeyVersion> before = versions.newest(kv.getKey());
         Optional<KeyVersion> numbered = before.filter(version -> version.getCreateSequence() != 0);
         if (numbered.isPresent() && !versions.hasValue(kv.getKey(), numbered.get(), kv.getValue())) {
             return 0; // A client has written the key since the restore began.
+        }
+        long endMs = before.map(KeyVersion::getExpiresAtMs).orElse(0L);
+        if (sequencer == Sequencer.NONE && endMs != 0 && saved.getTtlMs() > 0) {
+            return 0; // A client that came early has a newer value, or the part has arrived twice.
         }
         int number = changeNumber(saved, before);
         byte[] change = KeyChange.newBuilder().setKv(kv).build().toByteArray();
@@ -134,6 +155,10 @@ final class KeyspaceRestorer {
                 .setLease(kv.getLease())
                 .setValueBytes(kv.getValue().size())
                 .setBytes(change.length);
+        if (sequencer == Sequencer.NONE) {
+            version.setExpiresAtMs(takesTtls && saved.getTtlMs() > 0 ? nowMs + saved.getTtlMs() : 0);
+            keyspace.ttls.move(kv.getKey(), endMs, version.getExpiresAtMs());
+        }
         before.ifPresent(old -> table.delete(rows.change(old.getModRevision(), old.getChange())));
         table.put(rows.newest(kv.getKey()), Revision.newestRow(version, kv.getValue()));
         table.put(rows.change(kv.getModRevision(), number), change);

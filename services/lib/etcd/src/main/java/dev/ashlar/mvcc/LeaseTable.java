@@ -90,7 +90,7 @@ public final class LeaseTable {
     public List<ByteString> keys(long lease, int max) throws IOException {
         List<ByteString> keys = new ArrayList<>();
         table.scan(rows.attached(lease, ByteString.EMPTY), rows.afterAttached(lease), (row, value) -> {
-            keys.add(RowKeys.keyOfAttached(row));
+            keys.add(RowKeys.keyAfterNumber(row));
             return keys.size() < max;
         });
         return keys;
@@ -101,13 +101,13 @@ public final class LeaseTable {
         table.scan(
                 RowKeys.after(rows.attached(lease, last)),
                 rows.afterAttached(lease),
-                (row, value) -> visitor.test(RowKeys.keyOfAttached(row)));
+                (row, value) -> visitor.test(RowKeys.keyAfterNumber(row)));
     }
 
     /** Visits all keys of a lease, in their order. */
     void forEachKey(long lease, Consumer<ByteString> visitor) throws IOException {
         table.scan(rows.attached(lease, ByteString.EMPTY), rows.afterAttached(lease), (row, value) -> {
-            visitor.accept(RowKeys.keyOfAttached(row));
+            visitor.accept(RowKeys.keyAfterNumber(row));
             return true;
         });
     }

@@ -8,9 +8,13 @@ import java.util.Optional;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 
+import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.etcd.proto.CompactionRequest;
 import dev.ashlar.etcd.proto.CompactionResponse;
+import dev.ashlar.etcd.proto.DeleteRangeResponse;
 import dev.ashlar.etcd.proto.JoinState;
+import dev.ashlar.etcd.proto.KeyExpiry;
+import dev.ashlar.etcd.proto.KeyVersion;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.etcd.proto.LeaseRevokeResponse;
@@ -18,7 +22,7 @@ import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.proto.Revocation;
 
 /**
- * A keyspace as data format 4 changes it. One keyspace of each shard is its <em>key table</em>: it also holds the keys
+ * A keyspace as data formats 4 and 5 change it. One keyspace of each shard is its <em>key table</em>: it also holds the keys
  * of {@code /v1/kv}, which writes them through {@link #revisionOfKv}.
  *
  * <ol>
@@ -68,9 +72,15 @@ public final class MvccKeyspace extends WritableKeyspace {
 
     @Override
     public Applied apply(KeyspaceCommand request, long nowMs) throws IOException {
+        beginCommand(request.getFormat(), nowMs);
         Applied applied = super.apply(request, nowMs);
         maintain(nowMs);
         return applied;
+    }
+
+    /** From data format 5 on, each version records the shard's time. Must precede each command of the HTTP API. */
+    public void beginCommand(int format, long nowMs) {
+        atMs = format >= DataDirectory.FORMAT_5 ? nowMs : 0;
     }
 
     @Override
@@ -96,19 +106,20 @@ public final class MvccKeyspace extends WritableKeyspace {
             case LEASE_REVOKE -> revoke(request.getLeaseRevoke(), nowMs);
             case LEASE_KEEP_ALIVE -> keepAlive(request.getLeaseKeepAlive(), nowMs);
             case LEASE_EXPIRY -> expire(request.getLeaseExpiry(), nowMs);
+            case KEY_EXPIRY -> changing(revision -> expire(revision, request.getKeyExpiry(), nowMs));
             case CLEANING -> isRevoking() ? deleteKeys(counters.getRevocation()) : clean();
             case AUTH_CHANGE -> change(request.getAuthChange());
-            case RESTORATION -> restore(request.getRestoration(), nowMs);
+            case RESTORATION -> restore(request.getRestoration(), request.getFormat(), nowMs);
             case JOINING -> CompactionResponse.getDefaultInstance();
-            case CREATION, DELETION, MIGRATION, KEY_EXPIRY, REQUEST_NOT_SET ->
+            case CREATION, DELETION, MIGRATION, REQUEST_NOT_SET ->
                 throw new IOException("a command of a newer version is in the log");
         };
     }
 
-    private Message restore(Restoration part, long nowMs) throws IOException {
+    private Message restore(Restoration part, int format, long nowMs) throws IOException {
         return part.hasCopy()
                 ? new EtcdCopy(this, sequencer).apply(part.getCopy(), nowMs)
-                : restored(part, new KeyspaceRestorer(this, sequencer).restore(part, auth(), nowMs));
+                : restored(part, new KeyspaceRestorer(this, sequencer, format).restore(part, auth(), nowMs));
     }
 
     /** Changes of a request. */
@@ -126,6 +137,28 @@ public final class MvccKeyspace extends WritableKeyspace {
                     .build();
         }
         return response;
+    }
+
+    // ---- Keys with a ttl
+
+    private Message expire(Revision revision, KeyExpiry due, long nowMs) throws IOException {
+        boolean hasExpired = versions.newest(due.getKey())
+                .map(KeyVersion::getExpiresAtMs)
+                .filter(endMs -> endMs != 0 && endMs == due.getExpiresAtMs() && endMs <= nowMs)
+                .isPresent();
+        if (hasExpired) {
+            revision.delete(due.getKey());
+        }
+        return DeleteRangeResponse.getDefaultInstance();
+    }
+
+    /** Moves the expiry of a key that has a ttl. That takes no revision and no quota, and is a whole command. */
+    public void renew(ByteString key, long fromMs, long toMs) throws IOException {
+        ttls.setExpiry(key, toMs);
+        if (sequencer == Sequencer.NONE) {
+            ttls.move(key, fromMs, toMs);
+        }
+        write();
     }
 
     // ---- Leases

@@ -37,7 +37,9 @@ public final class Revision implements EtcdTxn.Writes {
     private final RowKeys rows;
     private final Versions versions;
     private final LeaseTable leases;
+    private final TtlTable ttls;
     private final Sequencer sequencer;
+    private final long atMs;
     private final boolean isRestoring;
     private long number;
     private final List<Sequencer.Change> numbered = new ArrayList<>();
@@ -58,7 +60,9 @@ public final class Revision implements EtcdTxn.Writes {
         this.rows = keyspace.rows;
         this.versions = keyspace.versions;
         this.leases = keyspace.leases;
+        this.ttls = keyspace.ttls;
         this.sequencer = sequencer;
+        this.atMs = counters.getRestoring() ? 0 : keyspace.atMs;
         this.isRestoring = isRestoring;
         this.number = isRestoring ? Keyspace.FIRST_REVISION : counters.getRevision() + 1;
         this.changes = isRestoring
@@ -137,7 +141,7 @@ public final class Revision implements EtcdTxn.Writes {
         List<Versions.Found> found = versions.newestIn(new KeyRange(request.getKey(), request.getRangeEnd()));
         DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder().setDeleted(found.size());
         DeletionSize size = new DeletionSize();
-        found.forEach(one -> size.add(one.key(), one.version().getLease() != 0));
+        found.forEach(one -> size.add(one.key(), one.version()));
         table.expect(size.bytes());
         for (int i = 0; i < found.size(); i++) {
             // Clears each element of the list, so that its key can be garbage-collected once its rows are made.
@@ -268,7 +272,7 @@ public final class Revision implements EtcdTxn.Writes {
 
     /** Writes a change, and the version that it makes. */
     private KeyVersion write(ByteString key, Optional<KeyVersion> before, KeyVersion.Builder now, ByteString value) {
-        now.setModRevision(number).setChange(changes++);
+        now.setModRevision(number).setChange(changes++).setAtMs(atMs);
         if (!now.getDeleted() && now.getVersion() == 0) {
             now.setCreateRevision(before.map(KeyVersion::getCreateRevision).orElse(number))
                     .setVersion(before.map(KeyVersion::getVersion).orElse(0L) + 1);
@@ -295,6 +299,9 @@ public final class Revision implements EtcdTxn.Writes {
             }
         }
         leases.move(key, before.map(KeyVersion::getLease).orElse(0L), now.getLease());
+        if (sequencer == Sequencer.NONE) {
+            ttls.move(key, before.map(KeyVersion::getExpiresAtMs).orElse(0L), now.getExpiresAtMs());
+        }
 
         int bytes = Math.max(row.length, before.map(KeyVersion::getBytes).orElse(0));
         changedBytes += bytes;

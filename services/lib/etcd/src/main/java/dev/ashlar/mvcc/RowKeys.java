@@ -28,6 +28,8 @@ import dev.ashlar.etcd.proto.KeyVersion;
  * <tr><td>{@code l} lease (8 bytes)</td><td>{@code LeaseRow}</td></tr>
  * <tr><td>{@code a} lease key</td><td>nothing: the keys of a lease</td></tr>
  * <tr><td>{@code x} expiry in ms (8 bytes) lease</td><td>nothing: which leases expire when</td></tr>
+ * <tr><td>{@code t} expiry in ms (8 bytes) key</td><td>nothing: which keys with a ttl expire when. From data format 5
+ *     on, and never in a key table</td></tr>
  * </table>
  *
  * <p>The list of the keyspaces is a row of its own: see {@link #list}.
@@ -45,6 +47,7 @@ public final class RowKeys {
     static final byte LEASE = 'l';
     static final byte ATTACHED = 'a';
     static final byte EXPIRY = 'x';
+    static final byte TTL = 't';
     static final byte USERS = 'u';
     static final byte MARKS = 'm';
 
@@ -148,6 +151,10 @@ public final class RowKeys {
         return withNumber(row, PREFIX_BYTES + Long.BYTES, lease);
     }
 
+    byte[] ttl(long expiresAtMs, ByteString key) {
+        return endingWithKey(withNumber(row(TTL, Long.BYTES + key.size()), PREFIX_BYTES, expiresAtMs), key);
+    }
+
     public byte[] older(ByteString key, long revision, int change) {
         byte[] row = escaped(key, 2 + PLACE_BYTES);
         row[row.length - PLACE_BYTES - 1] = END_OF_KEY;
@@ -237,8 +244,8 @@ public final class RowKeys {
         return Arrays.copyOfRange(row, PREFIX_BYTES, row.length);
     }
 
-    /** The key in a row of {@link #ATTACHED}. */
-    static ByteString keyOfAttached(byte[] row) {
+    /** The key in a row of {@link #ATTACHED} or {@link #TTL}. */
+    static ByteString keyAfterNumber(byte[] row) {
         int offset = PREFIX_BYTES + Long.BYTES;
         return ByteString.copyFrom(row, offset, row.length - offset);
     }
@@ -258,7 +265,7 @@ public final class RowKeys {
         return (long) LONG.get(row, row.length - Long.BYTES);
     }
 
-    /** The time in a row of {@link #EXPIRY}. */
+    /** The time in a row of {@link #EXPIRY} or {@link #TTL}. */
     static long expiresAtMs(byte[] row) {
         return (long) LONG.get(row, PREFIX_BYTES);
     }

@@ -3,6 +3,7 @@ package dev.ashlar.store.http;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -33,7 +34,9 @@ import dev.ashlar.store.api.ShortRequests;
 import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.audit.Author;
 import dev.ashlar.store.audit.ChangeAudit;
+import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.kv.command.KeyspaceRef;
+import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.membership.ClusterMap;
 
 /**
@@ -167,6 +170,17 @@ public class KeyScopes {
                 route.accept(scope(named.get().keyspace(), result.result(), shards, author));
             }
         }));
+    }
+
+    /** Throws, with the advice to finalize, if the cluster's data format does not have a call yet. */
+    public CommandCall supported(CommandCall call) {
+        if (!start.hasFormat(call.format())) {
+            String feature = call.command() instanceof KvCommand.Renew
+                    ? "the renewal of a ttl"
+                    : call.fence().isPresent() ? "a fencing token in a keyspace" : "a ttl in a keyspace";
+            start.requireFormat(call.format(), feature);
+        }
+        return call;
     }
 
     private KeyScope scope(String name, KeyspaceDirectory.Entry entry, int shards, Author author) {

@@ -2,6 +2,7 @@ package dev.ashlar.store.http;
 
 import java.util.Optional;
 import java.util.Set;
+
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -32,6 +33,7 @@ import dev.ashlar.store.api.BodyReader;
 import dev.ashlar.store.api.Fences;
 import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.forward.RequestDeadlines;
+import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.kv.row.ContentTypes;
@@ -40,8 +42,8 @@ import dev.ashlar.store.watch.Feed;
 import dev.ashlar.store.watch.KeyspaceWatches;
 
 /**
- * {@code /v1/kv/{key}}, also in a keyspace: every request for a key that the fast path ({@link PlainRequests}) has not
- * served. Only the request metrics, the access filter and admission control precede this route.
+ * {@code /v1/kv/{key}} and {@code /v1/ttl/{key}}, also in a keyspace: every request for a key that the fast path
+ * ({@link PlainRequests}) has not served. Only the request metrics, the access filter and admission control precede this route.
  *
  * <ol>
  *   <li>Take the key from the raw path. The normalized path would collapse {@code //} and {@code ..}, which are valid
@@ -55,6 +57,7 @@ public class KvRoute {
     private static final Logger LOG = Logger.getLogger(KvRoute.class);
     private static final CallPath PATH = CallPath.of(HttpCall.GET_KEY);
     static final String PREFIX = PATH.prefix();
+    private static final CallPath TTL_PATH = CallPath.of(HttpCall.RENEW_TTL);
     private static final Set<String> PUT_PARAMETERS = Set.of("ttl", "lease");
 
     private final Vertx vertx;
@@ -103,7 +106,7 @@ public class KvRoute {
         }
         Optional<KeyspacePath> named = KeyspacePath.of(request.path());
         String path = named.isEmpty() ? request.path() : named.get().plain();
-        if (path == null || !path.startsWith(PREFIX)) {
+        if (path == null || !(PATH.matches(path) || TTL_PATH.matches(path))) {
             routing.next();
             return;
         }
@@ -123,8 +126,9 @@ public class KvRoute {
     private void dispatch(HttpServerRequest request, Optional<KeyspacePath> named, String path) {
         HttpMethod method = request.method();
         boolean read = method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD);
-        RouteSupport.checkMethod(request, PATH, "a key");
-        String key = key(path);
+        CallPath called = PATH.matches(path) ? PATH : TTL_PATH;
+        RouteSupport.checkMethod(request, called, PATH.matches(path) ? "a key" : "a ttl");
+        String key = key(path, called.prefix());
         scopes.enter(request, named, scope -> serve(request, scope, key, read));
     }
 
@@ -151,6 +155,8 @@ public class KvRoute {
                     "with an Idempotency-Key a write takes one condition: If-Match with one ETag or *, or If-None-Match: *");
         } else if (request.method().equals(HttpMethod.PUT)) {
             put(exchange, scope, conditions.precondition());
+        } else if (request.method().equals(HttpMethod.POST)) {
+            renew(exchange, scope, conditions.precondition());
         } else {
             delete(exchange, scope, conditions.precondition());
         }
@@ -183,8 +189,12 @@ public class KvRoute {
         String contentType = given == null ? ContentTypes.DEFAULT : given;
         // Validate the put with an empty value first, so that an invalid request is refused before its body is read.
         KvCommand.Put empty = new KvCommand.Put(exchange.key(), new byte[0], contentType, precondition, ttlMs);
-        exchange.keyspace().check(empty, exchange.fence());
+        check(exchange, empty);
         Optional<LeasedPut> leased = query.get("lease").map(id -> LeasedPut.of(request, scope, id));
+        if (leased.isPresent() && ttlMs != 0) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT, "a put takes a ttl or a lease, not both. Nothing was changed");
+        }
         bodies.read(
                 request,
                 value -> writes.write(
@@ -197,16 +207,38 @@ public class KvRoute {
 
     private void delete(PendingRequest exchange, KeyScope scope, Precondition precondition) {
         QueryString.parse(exchange.request().query(), Set.of());
-        writes.write(exchange, new KvCommand.Delete(exchange.key(), precondition), Optional.empty(), scope.author());
+        KvCommand delete = new KvCommand.Delete(exchange.key(), precondition);
+        check(exchange, delete);
+        writes.write(exchange, delete, Optional.empty(), scope.author());
+    }
+
+    private void renew(PendingRequest exchange, KeyScope scope, Precondition precondition) {
+        long ttlMs = QueryString.parse(exchange.request().query(), Set.of("ttl"))
+                .durationMs("ttl", Limits.TTL_MS_MIN, Limits.TTL_MS_MAX, 0);
+        if (ttlMs == 0) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT, "a renewal needs the new ttl, such as ?ttl=30s. Nothing was changed");
+        }
+        KvCommand renew = new KvCommand.Renew(exchange.key(), precondition, ttlMs);
+        check(exchange, renew);
+        writes.write(exchange, renew, Optional.empty(), scope.author());
+    }
+
+    private void check(PendingRequest exchange, KvCommand command) {
+        scopes.supported(new CommandCall(command, Optional.empty(), exchange.fence(), exchange.keyspace()));
     }
 
     /** Extracts and percent-decodes the key of a URL path. Throws an {@link ApiException} if the key is invalid. */
     static String key(String path) {
+        return key(path, PREFIX);
+    }
+
+    private static String key(String path, String prefix) {
         // Reject an overlong key before decoding it: percent-encoding takes at most three characters per byte.
-        if (path.length() - PREFIX.length() > 3 * Limits.KEY_BYTES_MAX) {
+        if (path.length() - prefix.length() > 3 * Limits.KEY_BYTES_MAX) {
             throw new ApiException(ErrorCode.KEY_TOO_LONG, "the key has more than " + Limits.KEY_BYTES_MAX + " bytes");
         }
-        String key = PercentDecoder.decode(path.substring(PREFIX.length()), false, "the key");
+        String key = PercentDecoder.decode(path.substring(prefix.length()), false, "the key");
         Keys.check(key);
         return key;
     }

@@ -27,7 +27,7 @@ import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.membership.Membership;
 
 /**
- * Executes validated puts and deletions of one key. The {@link LeaderClient} takes the command to the log of its shard,
+ * Executes validated puts, renewals and deletions of one key. The {@link LeaderClient} takes the command to the log of its shard,
  * and this class turns the result into a response. Runs on the event loop of the request.
  */
 @Singleton
@@ -50,7 +50,7 @@ public class Writes {
     }
 
     /**
-     * Executes a put or delete, and sends the response.
+     * Executes a put, renewal or delete, and sends the response.
      *
      * @param leased present for a put that attaches its key to a lease
      */
@@ -157,9 +157,12 @@ public class Writes {
     }
 
     private static KvCommand with(KvCommand command, Precondition precondition) {
-        return command instanceof KvCommand.Put put
-                ? new KvCommand.Put(put.key(), put.value(), put.contentType(), precondition, put.ttlMs())
-                : new KvCommand.Delete(((KvCommand.Delete) command).key(), precondition);
+        return switch (command) {
+            case KvCommand.Put put ->
+                new KvCommand.Put(put.key(), put.value(), put.contentType(), precondition, put.ttlMs());
+            case KvCommand.Renew renew -> new KvCommand.Renew(renew.key(), precondition, renew.ttlMs());
+            default -> new KvCommand.Delete(((KvCommand.Delete) command).key(), precondition);
+        };
     }
 
     static String etag(long revision) {

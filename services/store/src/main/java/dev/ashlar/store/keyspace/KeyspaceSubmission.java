@@ -11,6 +11,7 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.RequestOp;
+import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.mvcc.Applied;
 import dev.ashlar.mvcc.EtcdException;
@@ -62,6 +63,11 @@ public final class KeyspaceSubmission implements Command {
         return command.setStampMs(nowMs)
                 .setFormat(format < DataDirectory.FORMAT_5 ? 0 : Math.min(format, DataDirectory.FORMAT))
                 .build();
+    }
+
+    /** Whether a part of a backup needs data format 5. An older format would restore its keys without their ttls. */
+    public static boolean hasTtls(Restoration part) {
+        return part.getRowsList().stream().anyMatch(row -> row.getKey().getTtlMs() != 0);
     }
 
     /** The bytes of a command in the log. */

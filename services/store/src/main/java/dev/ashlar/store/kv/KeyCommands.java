@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
+import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.Precondition;
@@ -76,6 +77,22 @@ final class KeyCommands implements TxnRun.Writes {
     private KvResult.Written write(KvCommand.Put put, byte[] name, ItemMeta before) throws IOException {
         long expiresAtMs = put.ttlMs() == 0 ? 0 : log.timeMs() + put.ttlMs();
         return new KvResult.Written(store.put(name, put.value(), put.contentType(), expiresAtMs), !before.exists());
+    }
+
+    KvResult renew(KvCommand.Renew renew) throws IOException {
+        byte[] name = Keys.bytes(renew.key());
+        ItemMeta before = meta(name);
+        if (!Precondition.holds(renew.precondition(), before.revision())) {
+            return new KvResult.PreconditionFailed(before.revision(), before.exists());
+        }
+        if (before.expiresAtMs() == 0) {
+            return new KvResult.Rejected(
+                    ErrorCode.REVISION_MISMATCH,
+                    (before.exists() ? "the key has no ttl" : "there is no such key")
+                            + ". Nothing was changed; put the key with a ttl");
+        }
+        store.renew(name, before, log.timeMs() + renew.ttlMs());
+        return new KvResult.Written(before.revision(), false);
     }
 
     KvResult delete(KvCommand.Delete delete) throws IOException {

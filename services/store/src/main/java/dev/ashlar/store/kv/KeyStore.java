@@ -6,6 +6,7 @@ import java.util.Optional;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.mvcc.Applied;
 import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.row.ItemMeta;
 import dev.ashlar.store.kv.row.KeySource;
 
 /** Writer of the keys of a shard in the rows of one data format, for commands of both APIs. Applying thread only. */
@@ -22,6 +23,11 @@ public interface KeyStore {
 
     /** Writes a key, and returns its revision. */
     long put(byte[] name, byte[] value, String contentType, long expiresAtMs) throws IOException;
+
+    /** Moves the expiry of a key that has a ttl. The stores of data formats 1 to 3 never get this call. */
+    default void renew(byte[] name, ItemMeta before, long expiresAtMs) throws IOException {
+        throw new IllegalStateException("a shard without a key table cannot renew a ttl");
+    }
 
     /** Deletes a key that exists. */
     void delete(byte[] name) throws IOException;

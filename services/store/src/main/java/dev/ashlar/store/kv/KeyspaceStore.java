@@ -14,8 +14,11 @@ import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.mvcc.MvccKeyspace;
 import dev.ashlar.mvcc.WritableKeyspace;
 import dev.ashlar.store.kv.command.KeyspaceRef;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvEnvelope;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.row.ContentTypes;
+import dev.ashlar.store.kv.row.ItemMeta;
 import dev.ashlar.store.kv.row.KeySource;
 import dev.ashlar.store.kv.row.TableSource;
 
@@ -38,7 +41,8 @@ final class KeyspaceStore implements KeyStore {
     }
 
     /** Throws an {@link ApiException} when the command may not use the keyspace now. */
-    static KeyspaceStore open(Keyspaces keyspaces, KeyspaceRef keyspace, long timeMs) {
+    static KeyspaceStore open(Keyspaces keyspaces, KvEnvelope envelope, long timeMs) {
+        KeyspaceRef keyspace = envelope.keyspace();
         WritableKeyspace found = keyspaces.get(keyspace.number()).orElseThrow(KeyspaceRef::deleted);
         if (!(found instanceof MvccKeyspace table)) {
             throw new ApiException(
@@ -46,7 +50,11 @@ final class KeyspaceStore implements KeyStore {
                     "shard 0 has not begun its migration to data format 4. Nothing was changed; see `ashlar status`");
         }
         keyspace.checkLogins(table.auth());
-        KeyspaceRef.checkThatOpen(table);
+        // Like a keep-alive, a renewal does not wait for the revocation of a large lease.
+        if (!(envelope.command() instanceof KvCommand.Renew && table.isRevoking())) {
+            KeyspaceRef.checkThatOpen(table);
+        }
+        table.beginCommand(envelope.format(), timeMs);
         return new KeyspaceStore(keyspaces, table, keyspace.number(), timeMs);
     }
 
@@ -65,15 +73,20 @@ final class KeyspaceStore implements KeyStore {
                                 + " run `ashlar keyspace compact`"));
     }
 
-    /** {@link KeyspaceRef#check} has refused every command with a ttl. */
     @Override
     public long put(byte[] name, byte[] value, String contentType, long expiresAtMs) throws IOException {
         KeyVersion.Builder attributes = KeyVersion.newBuilder()
                 .setContentType(contentType.equals(ContentTypes.DEFAULT) ? "" : contentType)
+                .setExpiresAtMs(expiresAtMs)
                 .setValueBytes(value.length);
         table.revisionOfKv()
                 .put(UnsafeByteOperations.unsafeWrap(name), UnsafeByteOperations.unsafeWrap(value), attributes);
         return revision();
+    }
+
+    @Override
+    public void renew(byte[] name, ItemMeta before, long expiresAtMs) throws IOException {
+        table.renew(UnsafeByteOperations.unsafeWrap(name), before.expiresAtMs(), expiresAtMs);
     }
 
     @Override

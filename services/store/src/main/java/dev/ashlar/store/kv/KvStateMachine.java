@@ -184,7 +184,7 @@ public final class KvStateMachine extends KeyspaceStateMachine {
 
     @Override
     protected Applied apply(KeyspaceCommand command, long nowMs) throws IOException {
-        recordFormat(command.getFormat());
+        beginCommand(command.getFormat());
         if (!command.hasMigration()) {
             return keys.apply(command);
         }
@@ -226,8 +226,8 @@ public final class KvStateMachine extends KeyspaceStateMachine {
     }
 
     /** From the first command of data format 5 on, older releases refuse the rows, and checkpoints name that format. */
-    private void recordFormat(int format) {
-        if (keys.raiseFormat(format)) {
+    private void beginCommand(int format) {
+        if (keys.beginCommand(format)) {
             raiseFormat(FORMAT_5_VERSION);
         }
     }
@@ -248,7 +248,6 @@ public final class KvStateMachine extends KeyspaceStateMachine {
     }
 
     private KvResult apply(KvEnvelope envelope) throws IOException {
-        recordFormat(envelope.format());
         KvResult result = answer(envelope);
         keys.store().endCommand();
         keyspaceChanged(Keyspaces.DEFAULT);
@@ -257,6 +256,7 @@ public final class KvStateMachine extends KeyspaceStateMachine {
 
     private KvResult answer(KvEnvelope envelope) throws IOException {
         advanceTime(envelope.stampMs());
+        beginCommand(envelope.format());
         idempotency.prune(counters);
         if (envelope.idempotencyKey().isEmpty()) {
             return execute(envelope);
@@ -290,7 +290,7 @@ public final class KvStateMachine extends KeyspaceStateMachine {
     private KvResult executeInKeyspace(KvEnvelope envelope) throws IOException {
         KeyStore store;
         try {
-            store = keys.storeOf(envelope.keyspace());
+            store = keys.storeOf(envelope);
         } catch (ApiException closed) {
             return new KvResult.Rejected(closed.code(), closed.getMessage());
         }
@@ -306,6 +306,7 @@ public final class KvStateMachine extends KeyspaceStateMachine {
         return switch (envelope.command()) {
             case KvCommand.Put put -> commands.put(put);
             case KvCommand.Delete delete -> commands.delete(delete);
+            case KvCommand.Renew renew -> commands.renew(renew);
             case KvCommand.Expire expire -> commands.expire(expire);
             case KvCommand.Txn txn ->
                 transactions.run(

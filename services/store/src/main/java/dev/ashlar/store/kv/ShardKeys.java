@@ -20,8 +20,8 @@ import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.mvcc.MvccKeyspace;
 import dev.ashlar.mvcc.Sequencer;
 import dev.ashlar.mvcc.Table;
-import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvEnvelope;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.kv.history.ChangeLog;
@@ -79,8 +79,8 @@ final class ShardKeys {
     }
 
     /** Opens another keyspace for one command. Throws an {@link ApiException} when the command may not use it now. */
-    KeyStore storeOf(KeyspaceRef keyspace) {
-        return KeyspaceStore.open(keyspaces, keyspace, log.timeMs());
+    KeyStore storeOf(KvEnvelope envelope) {
+        return KeyspaceStore.open(keyspaces, envelope, log.timeMs());
     }
 
     KeyCommands commandsOf(KeyStore other) {
@@ -126,8 +126,9 @@ final class ShardKeys {
         return applied;
     }
 
-    /** Records the data format of a command, and returns whether the shard had an older one. */
-    boolean raiseFormat(int format) {
+    /** Must precede each command. Records its data format, and returns whether the shard had an older one. */
+    boolean beginCommand(int format) {
+        table.ifPresent(keys -> keys.beginCommand(format, log.timeMs()));
         if (format < DataDirectory.FORMAT_5
                 || row.isEmpty()
                 || row.get().getMigrating()
@@ -215,13 +216,21 @@ final class ShardKeys {
             ApiException closed = KeyTableStatus.closedError();
             return Optional.of(new KvResult.Rejected(closed.code(), closed.getMessage()));
         }
+        if (command instanceof KvCommand.Renew && !(store instanceof TableStore)) {
+            return Optional.of(new KvResult.Rejected(
+                    ErrorCode.NO_LEADER, "the shard is still being migrated. Nothing was changed; see `ashlar status`"));
+        }
         return commands.refusal(command);
     }
 
     private boolean isClientAccess(KvCommand command) {
         return switch (command) {
             case KvCommand.Put put -> isBeingCopied() || !(put.precondition() instanceof Precondition.Restored);
-            case KvCommand.Delete _, KvCommand.Txn _, KvCommand.DeleteRange _, KvCommand.DeleteKeys _ -> true;
+            case KvCommand.Delete _,
+                    KvCommand.Renew _,
+                    KvCommand.Txn _,
+                    KvCommand.DeleteRange _,
+                    KvCommand.DeleteKeys _ -> true;
             case KvCommand.Expire _,
                     KvCommand.Lock _,
                     KvCommand.Unlock _,

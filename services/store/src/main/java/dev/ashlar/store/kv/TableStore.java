@@ -108,6 +108,12 @@ public final class TableStore implements KeyStore, Sequencer {
     }
 
     @Override
+    public void renew(byte[] name, ItemMeta before, long expiresAtMs) throws IOException {
+        table.renew(wrap(name), before.expiresAtMs(), expiresAtMs);
+        log.moveExpiry(name, before, new ItemMeta(before.revision(), before.createRevision(), expiresAtMs));
+    }
+
+    @Override
     public void delete(byte[] name) throws IOException {
         table.revisionOfKv().delete(wrap(name));
     }

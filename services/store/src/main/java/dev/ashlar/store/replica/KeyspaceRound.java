@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.etcd.proto.Cleaning;
+import dev.ashlar.etcd.proto.KeyExpiry;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.LeaseExpiry;
@@ -22,22 +23,27 @@ import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
 
 /**
- * Proposals of the store that leads the keyspaces: the end of expired leases, and the cleaning after a compaction
+ * Proposals of the store that leads the keyspaces: the end of expired leases and keys, and the cleaning after a compaction
  * or the deletion of a keyspace. The log decides, so a late or repeated proposal does nothing. One thread.
  */
 final class KeyspaceRound {
     private static final Logger LOG = Logger.getLogger(KeyspaceRound.class);
-    private static final int LEASES_MAX = 256;
+    /** Limit for the leases, and for the keys, of one keyspace in one round. */
+    private static final int EXPIRIES_MAX = 256;
     /** Silence of the log after which the time is recorded: in every second round. Clients see what is left of a lease in seconds. */
     private static final long STAMP_MS = 750;
 
     /** Rows of expired leases stay as deleted rows for a while. A search passes over them only now and then. */
     private static final long WHOLE_SEARCH_MS = 60_000;
 
-    /** A keyspace at the last look, and when the next one is due if it does not change. */
-    private record Look(Seen seen, long nextMs) {}
+    /**
+     * A keyspace at the last look, and when the next one is due if it does not change.
+     *
+     * @param keysFromMs a time before which no key expires. A search begins there, behind the rows of expired keys
+     */
+    private record Look(Seen seen, long nextMs, long keysFromMs) {}
 
-    private record Due(List<KeyspaceCommand.Builder> commands, long nextMs) {}
+    private record Due(List<KeyspaceCommand.Builder> commands, long nextMs, long keysFromMs) {}
 
     private final Replicas replicas;
     private final CleaningPace pace;
@@ -120,17 +126,17 @@ final class KeyspaceRound {
             if (seen.isEmpty()) {
                 due.add(cleaning(number));
             } else if (whole || needsLook(number, seen.get(), nowMs)) {
-                Due found = due(replica, number, fromMs, nowMs);
+                Due found = due(replica, number, seen.get(), fromMs, nowMs);
                 due.addAll(found.commands);
-                looks.put(number, new Look(seen.get(), found.nextMs));
+                looks.put(number, new Look(seen.get(), found.nextMs, found.keysFromMs));
             }
         }
         return due.isEmpty() && nowMs - replica.kv().timeMs() >= STAMP_MS ? stamp() : due;
     }
 
     /**
-     * A command that changes nothing but records the leader's time, if any keyspace has a lease. The next leader continues from
-     * that time, so a lease that nobody renews also ends while leaders come and go.
+     * A command that changes nothing but records the leader's time, if any keyspace has a lease or a ttl. The next leader
+     * continues from that time, so a lease that nobody renews also ends while leaders come and go.
      */
     private List<KeyspaceCommand.Builder> stamp() {
         return looks.entrySet().stream()
@@ -140,26 +146,46 @@ final class KeyspaceRound {
                 .toList();
     }
 
-    /** Nothing is due in a keyspace that has not changed until its next lease ends. */
+    /** Nothing is due in a keyspace that has not changed until its next lease or key ends. */
     private boolean needsLook(int number, Seen seen, long nowMs) {
         Look last = looks.get(number);
         return last == null || last.seen != seen || nowMs >= last.nextMs;
     }
 
-    private static Due due(Replica replica, int number, long fromMs, long nowMs) throws IOException {
+    private Due due(Replica replica, int number, Seen seen, long fromMs, long nowMs) throws IOException {
+        Optional<Look> last = Optional.ofNullable(looks.get(number));
+        long keysFromMs = last.map(Look::keysFromMs).orElse(0L);
+        // Each replaced ttl leaves a deleted row in the future. So a search goes beyond now only once the writes pause.
+        boolean looksAhead =
+                last.isEmpty() || last.get().seen == seen || nowMs - replica.kv().timeMs() >= STAMP_MS;
+        // Whatever is applied after this moment expires after it.
+        long appliedMs = replica.kv().timeMs();
         return replica.kv().readKeyspace(number, keyspace -> {
             if (keyspace.isRevoking()) {
-                return new Due(List.of(cleaning(number)), nowMs);
+                return new Due(List.of(cleaning(number)), nowMs, keysFromMs);
+            }
+            if (keyspace.isBeingRestored()) {
+                return new Due(List.of(), Long.MAX_VALUE, 0);
             }
             List<KeyspaceCommand.Builder> due = new ArrayList<>();
-            for (LeaseExpiry lease : keyspace.dueLeases(fromMs, nowMs, LEASES_MAX)) {
+            for (LeaseExpiry lease : keyspace.dueLeases(fromMs, nowMs, EXPIRIES_MAX)) {
                 due.add(KeyspaceCommand.newBuilder().setKeyspace(number).setLeaseExpiry(lease));
             }
+            List<KeyExpiry> keys = keyspace.expiringKeys(keysFromMs, nowMs, EXPIRIES_MAX);
+            keys.forEach(key ->
+                    due.add(KeyspaceCommand.newBuilder().setKeyspace(number).setKeyExpiry(key)));
             if (keyspace.needsCleaning()) {
                 due.add(cleaning(number));
             }
-            return new Due(due, due.isEmpty() ? keyspace.nextExpiryMs(nowMs) : nowMs);
+            long nextMs = due.isEmpty() && looksAhead
+                    ? Math.min(keyspace.nextExpiryMs(nowMs), firstMs(keyspace.expiringKeys(nowMs, Long.MAX_VALUE, 1)))
+                    : nowMs;
+            return new Due(due, nextMs, Math.min(firstMs(keys), Math.min(appliedMs, nowMs)));
         });
+    }
+
+    private static long firstMs(List<KeyExpiry> keys) {
+        return keys.isEmpty() ? Long.MAX_VALUE : keys.getFirst().getExpiresAtMs();
     }
 
     static KeyspaceCommand.Builder cleaning(int number) {

@@ -31,6 +31,7 @@ import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.proto.SavedRow;
 import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.kv.command.TxnOp;
 import dev.ashlar.store.kv.row.Keys;
 
@@ -128,6 +129,7 @@ final class CommandsAtLimits {
         return switch (kind.getSimpleName()) {
             case "Put" -> KvFixture.put(key, "v".repeat(Limits.VALUE_BYTES_MAX));
             case "Delete" -> KvFixture.delete(key);
+            case "Renew" -> new KvCommand.Renew(key, Precondition.NONE, Limits.TTL_MS_MAX);
             case "Expire" -> new KvCommand.Expire(key, 1);
             case "Txn" ->
                 new KvCommand.Txn(

@@ -33,6 +33,7 @@ public enum HttpCall {
 
     SCAN("GET HEAD", "/v1/kv", Needs.READ_PREFIX, Kind.SCAN, LONG, InKeyspace.ALSO),
     DELETE_RANGE("DELETE", "/v1/kv", Needs.WRITE_PREFIX, Kind.DELETE_RANGE, LONG, InKeyspace.ALSO),
+    RENEW_TTL("POST", "/v1/ttl/{key}", Needs.WRITE_KEY, Kind.OTHER, RENEWAL, InKeyspace.ALSO),
     BATCH("POST", "/v1/batch", Needs.ANY_TOKEN, Kind.BATCH, SHORT_UNLESS_STREAMED, InKeyspace.ALSO),
     TXN("POST", "/v1/txn", Needs.ANY_TOKEN, Kind.TXN, SHORT, InKeyspace.ALSO),
     WATCH("GET HEAD", "/v1/watch", Needs.READ_PREFIX, Kind.WATCH, LONG, InKeyspace.ALSO),
@@ -154,7 +155,7 @@ public enum HttpCall {
          */
         LARGE,
         /**
-         * A lease renewal. Exempt from its keyspace's request limits: otherwise heavy traffic in the keyspace could
+         * The renewal of a lease or a ttl. Exempt from its keyspace's request limits: otherwise heavy traffic in the keyspace could
          * cause renewals to be refused, and leases to expire.
          */
         RENEWAL

@@ -2,6 +2,7 @@ package dev.ashlar.store.etcd.local;
 
 import java.io.IOException;
 import java.util.function.IntPredicate;
+
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -12,6 +13,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.etcd.proto.Cleaning;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
@@ -94,6 +96,9 @@ public class LocalWrites {
     }
 
     private Future<Applied> submit(Replica replica, KeyspaceCommand.Builder command, int term) {
+        if (store.format() < DataDirectory.FORMAT_5 && KeyspaceSubmission.hasTtls(command.getRestoration())) {
+            return Future.failedFuture(EtcdError.NO_LEADER.exception()); // The finalize has not reached this store yet.
+        }
         Promise<Applied> answer = Promise.promise();
         Context context = vertx.getOrCreateContext();
         long deadline = vertx.setTimer(Limits.WRITE_TIMEOUT_MS, late -> answer.tryFail(EtcdError.TIMEOUT.exception()));

@@ -28,6 +28,11 @@ public record CommandCall(
         return other.equals(keyspace) ? this : new CommandCall(command, idempotencyKey, fence, other);
     }
 
+    /** The oldest data format that has this call. */
+    public int format() {
+        return keyspace.formatOf(command, fence);
+    }
+
     public static CommandCall of(KvCommand command) {
         return new CommandCall(command, Optional.empty(), Optional.empty());
     }

@@ -70,12 +70,13 @@ public class CommandProtocol implements Protocol<CommandCall, KvResult> {
         return local.execute(shard, calls).map(told -> told.map(all -> results(shard, all, storeName)));
     }
 
-    /** Only commands that every release knows share a message: a leader refuses all of it for one unknown command. */
+    /** Only commands that the cluster's data format has share a message: a leader refuses all of it for one unknown command. */
     @Override
     public OptionalInt batchBytes(CommandCall call) {
         return switch (call.command()) {
             case KvCommand.Put put -> OptionalInt.of(ROW_BYTES + put.value().length);
-            case KvCommand.Delete _, KvCommand.Lock _, KvCommand.Unlock _ -> OptionalInt.of(ROW_BYTES);
+            case KvCommand.Delete _, KvCommand.Renew _, KvCommand.Lock _, KvCommand.Unlock _ ->
+                OptionalInt.of(ROW_BYTES);
             case KvCommand.Txn txn -> batchBytes(txn);
             default -> OptionalInt.empty();
         };
@@ -97,6 +98,11 @@ public class CommandProtocol implements Protocol<CommandCall, KvResult> {
             bytes += step instanceof TxnOp.Put(KvCommand.Put put) ? put.value().length : 0;
         }
         return OptionalInt.of(bytes);
+    }
+
+    @Override
+    public boolean isUrgent(CommandCall call) {
+        return call.command() instanceof KvCommand.Renew;
     }
 
     @Override

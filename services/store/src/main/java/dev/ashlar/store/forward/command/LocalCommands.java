@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -18,6 +19,7 @@ import io.vertx.core.Vertx;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
@@ -100,6 +102,11 @@ public class LocalCommands {
 
     private void submit(Replica replica, CommandCall call, KvCallback told, Collector collector) {
         gate.check(replica, isOfRestore(call.command()));
+        if (call.format() > replicas.format()) {
+            throw new ApiException(
+                    ErrorCode.NO_LEADER,
+                    "the leader has not adopted data format " + call.format() + " yet. Nothing was changed; retry");
+        }
         // A restore may repeat its last steps. Closing the keys is refused, since it would let a restore's requests
         // pass.
         boolean endsRestore = call.command() instanceof KvCommand.Raise

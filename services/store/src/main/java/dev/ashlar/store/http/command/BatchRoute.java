@@ -166,7 +166,7 @@ public class BatchRoute {
                 valueLimit.check(item.command());
             }
             item.fence().ifPresent(fence -> Fences.check(fence, shard, scope.shards()));
-            call = item.in(scope.keyspace());
+            call = scopes.supported(item.in(scope.keyspace()));
             if (!isFirst) {
                 scope.countWrite();
             }

@@ -57,7 +57,7 @@ public final class HttpChanges {
 
     private void applied(KvCommand command, KvResult result) {
         switch (result) {
-            case KvResult.Written written -> put(BatchItem.key(command), written.revision());
+            case KvResult.Written written when command instanceof KvCommand.Put put -> put(put.key(), written.revision());
             case KvResult.Deleted(long revision) -> deletion(BatchItem.key(command), revision);
             case KvResult.TxnDone done
             when command instanceof KvCommand.Txn txn ->

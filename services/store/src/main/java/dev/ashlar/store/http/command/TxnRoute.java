@@ -80,8 +80,8 @@ public class TxnRoute {
         int shards = scope.shards();
         int shard = shard(txn, shards);
         RouteSupport.fence(request).ifPresent(fence -> Fences.check(fence, shard, shards));
-        CommandCall call = new CommandCall(
-                txn, RouteSupport.idempotencyKey(request), RouteSupport.fence(request), scope.keyspace());
+        CommandCall call = scopes.supported(new CommandCall(
+                txn, RouteSupport.idempotencyKey(request), RouteSupport.fence(request), scope.keyspace()));
         commands.submit(shard, call, request.response()::closed, scope.author(), outcome -> {
             switch (outcome) {
                 case Outcome.Failed(ApiException problem) -> calls.fail(request, shard, problem);

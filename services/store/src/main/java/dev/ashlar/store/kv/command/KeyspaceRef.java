@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.proto.AuthRow;
@@ -11,6 +12,7 @@ import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.mvcc.Keyspace;
 import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.store.kv.row.KeyTableStatus;
 
 /**
  * The keys that a command or a read of the HTTP API is for: the key table of the shard, or one of the keyspaces of shard 0.
@@ -41,21 +43,37 @@ public record KeyspaceRef(int number, boolean hasToken) {
         if (fence.isPresent()) {
             throw noLocks();
         }
-        boolean hasTtl =
-                switch (command) {
-                    case KvCommand.Put put -> put.ttlMs() != 0;
-                    case KvCommand.Txn txn ->
-                        Stream.of(txn.then(), txn.otherwise())
-                                .flatMap(List::stream)
-                                .anyMatch(step -> step instanceof TxnOp.Put(KvCommand.Put put) && put.ttlMs() != 0);
-                    case KvCommand.Delete _, KvCommand.DeleteRange _, KvCommand.DeleteKeys _ -> false;
-                    default -> throw noLocks();
-                };
-        if (hasTtl) {
-            throw new ApiException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "a key in this keyspace cannot have a ttl. Nothing was changed; put it with a lease");
+        switch (command) {
+            case KvCommand.Put _,
+                    KvCommand.Renew _,
+                    KvCommand.Txn _,
+                    KvCommand.Delete _,
+                    KvCommand.DeleteRange _,
+                    KvCommand.DeleteKeys _ -> {}
+            default -> throw noLocks();
         }
+    }
+
+    /** The oldest data format that has a command for these keys. Stores that do not read that format skip the command. */
+    public int formatOf(KvCommand command, Optional<FencingToken> fence) {
+        if (command instanceof KvCommand.Renew) {
+            return DataDirectory.FORMAT_5;
+        }
+        if (isKeyTable()) {
+            return KvEnvelope.FORMAT_FIRST;
+        }
+        return fence.isPresent() || hasTtl(command) ? DataDirectory.FORMAT_5 : KeyTableStatus.FORMAT;
+    }
+
+    private static boolean hasTtl(KvCommand command) {
+        return switch (command) {
+            case KvCommand.Put put -> put.ttlMs() != 0;
+            case KvCommand.Txn txn ->
+                Stream.of(txn.then(), txn.otherwise())
+                        .flatMap(List::stream)
+                        .anyMatch(step -> step instanceof TxnOp.Put(KvCommand.Put put) && put.ttlMs() != 0);
+            default -> false;
+        };
     }
 
     /** The refusal of locks and fences. */

@@ -37,12 +37,30 @@ public sealed interface KvCommand {
                                 + " are permitted");
             }
             ContentTypes.check(contentType);
-            if (ttlMs != 0 && (ttlMs < Limits.TTL_MS_MIN || ttlMs > Limits.TTL_MS_MAX)) {
-                throw new ApiException(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "ttl must be between " + Limits.TTL_MS_MIN + " and " + Limits.TTL_MS_MAX + " milliseconds, not "
-                                + ttlMs);
+            if (ttlMs != 0) {
+                checkTtl(ttlMs);
             }
+        }
+    }
+
+    /**
+     * Moves the expiry of a key that has a ttl, without a revision or an event. Needs data format 5.
+     *
+     * @param ttlMs as in {@link Put}
+     */
+    record Renew(String key, Precondition precondition, long ttlMs) implements KvCommand {
+        public Renew {
+            Keys.check(key);
+            checkTtl(ttlMs);
+        }
+    }
+
+    private static void checkTtl(long ttlMs) {
+        if (ttlMs < Limits.TTL_MS_MIN || ttlMs > Limits.TTL_MS_MAX) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "ttl must be between " + Limits.TTL_MS_MIN + " and " + Limits.TTL_MS_MAX + " milliseconds, not "
+                            + ttlMs);
         }
     }
 

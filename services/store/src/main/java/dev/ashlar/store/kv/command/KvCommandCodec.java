@@ -38,6 +38,7 @@ public final class KvCommandCodec {
     private static final int TYPE_FIND_LOCKS = 10;
     private static final int TYPE_DELETE_KEYS = 11;
     private static final int TYPE_CLOSING = 12;
+    private static final int TYPE_RENEW = 13;
 
     private static final int PRE_NONE = 0;
     private static final int PRE_ABSENT = 1;
@@ -109,7 +110,7 @@ public final class KvCommandCodec {
             KeyspaceRef keyspace =
                     inKeyspace ? new KeyspaceRef((int) number, (flags & FLAG_TOKEN) != 0) : KeyspaceRef.KEY_TABLE;
             Optional<KvCommand> command = command(in);
-            return command.isPresent() && in.finished()
+            return command.isPresent() && in.finished() && format >= keyspace.formatOf(command.get(), fence)
                     ? Optional.of(new KvEnvelope(command.get(), format, stampMs, idempotencyKey, hash, fence, keyspace))
                     : Optional.empty();
         } catch (ApiException outOfLimits) {
@@ -134,7 +135,7 @@ public final class KvCommandCodec {
         int scope = (flags & FLAG_KEYSPACE) != 0 ? (int) in.varint() : KeyspaceRef.KEY_TABLE.tenant();
         long operations =
                 switch (in.one()) {
-                    case TYPE_PUT, TYPE_DELETE, TYPE_EXPIRE, TYPE_LOCK, TYPE_UNLOCK, TYPE_EXPIRE_LOCK -> 1;
+                    case TYPE_PUT, TYPE_DELETE, TYPE_RENEW, TYPE_EXPIRE, TYPE_LOCK, TYPE_UNLOCK, TYPE_EXPIRE_LOCK -> 1;
                     case TYPE_TXN -> Math.min(1 + bytes.length / TXN_STEP_BYTES, 2 * Limits.TXN_OPS_MAX);
                     case TYPE_DELETE_KEYS -> in.varint();
                     default -> CommandWeight.HEAVY;
@@ -154,6 +155,12 @@ public final class KvCommandCodec {
                 out.one(TYPE_DELETE);
                 out.text(delete.key());
                 precondition(out, delete.precondition());
+            }
+            case KvCommand.Renew(String key, Precondition precondition, long ttlMs) -> {
+                out.one(TYPE_RENEW);
+                out.text(key);
+                precondition(out, precondition);
+                out.varint(ttlMs);
             }
             case KvCommand.Expire expire -> {
                 out.one(TYPE_EXPIRE);
@@ -217,6 +224,12 @@ public final class KvCommandCodec {
                 String key = in.text(Limits.KEY_BYTES_MAX);
                 Optional<Precondition> precondition = precondition(in);
                 yield in.bad() ? Optional.empty() : precondition.map(p -> new KvCommand.Delete(key, p));
+            }
+            case TYPE_RENEW -> {
+                String key = in.text(Limits.KEY_BYTES_MAX);
+                Optional<Precondition> precondition = precondition(in);
+                long ttlMs = in.varint();
+                yield in.bad() ? Optional.empty() : precondition.map(p -> new KvCommand.Renew(key, p, ttlMs));
             }
             case TYPE_EXPIRE -> {
                 String key = in.text(Limits.KEY_BYTES_MAX);
@@ -344,6 +357,8 @@ public final class KvCommandCodec {
                     case KvCommand.Put put -> putBytes(put);
                     case KvCommand.Delete delete ->
                         ByteWriter.textBytes(delete.key()) + preconditionBytes(delete.precondition());
+                    case KvCommand.Renew(String key, Precondition precondition, long ttlMs) ->
+                        ByteWriter.textBytes(key) + preconditionBytes(precondition) + ByteWriter.varintBytes(ttlMs);
                     case KvCommand.Expire expire ->
                         ByteWriter.textBytes(expire.key()) + ByteWriter.varintBytes(expire.revision());
                     case KvCommand.Txn txn -> TxnCodec.expectedBytes(txn);

@@ -4,7 +4,6 @@ import java.util.Objects;
 import java.util.Optional;
 
 import dev.ashlar.common.disk.DataDirectory;
-import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.kv.row.Keys;
 
 /**
@@ -12,7 +11,8 @@ import dev.ashlar.store.kv.row.Keys;
  *
  * @param command the mutation
  * @param format data format, from {@link #FORMAT_FIRST} to {@link #FORMAT_MAX}, by whose rules every replica applies
- *     the command (S3): the format at which the cluster was finalized when the command was submitted
+ *     the command (S3): the format at which the cluster was finalized when the command was submitted, and at least the
+ *     first format that has the command
  * @param stampMs time of the submitter in milliseconds since 1970; the shard's own time never goes back
  * @param idempotencyKey empty when the client gave none
  * @param requestHash hash of the command when there is an idempotency key, otherwise 0. It reveals a client that uses
@@ -40,6 +40,7 @@ public record KvEnvelope(
             throw new IllegalArgumentException("a stamp is not negative: " + stampMs);
         }
         keyspace.check(command, fence);
+        format = Math.max(format, keyspace.formatOf(command, fence));
     }
 
     /** An envelope for the key table. */
@@ -53,18 +54,11 @@ public record KvEnvelope(
         this(command, format, stampMs, idempotencyKey, requestHash, fence, KeyspaceRef.KEY_TABLE);
     }
 
-    /** The same command for a keyspace. Only data format 4 has such commands, so older versions cannot read it. */
+    /** The same command for a keyspace. */
     public KvEnvelope in(KeyspaceRef other) {
         return other.isKeyTable()
                 ? this
-                : new KvEnvelope(
-                        command,
-                        Math.max(format, KeyTableStatus.FORMAT),
-                        stampMs,
-                        idempotencyKey,
-                        requestHash,
-                        fence,
-                        other);
+                : new KvEnvelope(command, format, stampMs, idempotencyKey, requestHash, fence, other);
     }
 
     public static KvEnvelope of(KvCommand command, long stampMs, Optional<String> idempotencyKey) {

@@ -132,12 +132,13 @@ public final class KvSubmission implements Command {
         return envelope.keyspace().tenant();
     }
 
-    /** Locks are the leases of this API. A release has the same priority, so that the two keep their order. */
+    /** Locks and ttls are the leases of this API. A release has the same priority, so that the two keep their order. */
     @Override
     public Priority priority() {
-        return command() instanceof KvCommand.Lock || command() instanceof KvCommand.Unlock
-                ? Priority.KEEP_ALIVE
-                : Priority.NORMAL;
+        return switch (command()) {
+            case KvCommand.Lock _, KvCommand.Unlock _, KvCommand.Renew _ -> Priority.KEEP_ALIVE;
+            default -> Priority.NORMAL;
+        };
     }
 
     public void took(long nanos) {

@@ -150,6 +150,7 @@ public final class ShardCosts implements CommandCosts {
         return switch (command) {
             case KvCommand.Put put -> List.of(put.key());
             case KvCommand.Delete delete -> List.of(delete.key());
+            case KvCommand.Renew renew -> List.of(renew.key());
             case KvCommand.Expire expire -> List.of(expire.key());
             case KvCommand.Txn txn ->
                 Stream.concat(txn.then().stream(), txn.otherwise().stream())

@@ -64,6 +64,11 @@ public final class ChangeLog {
 
     private void advance(byte[] name, ItemMeta before, ItemMeta after) {
         counters.revision = after.revision();
+        moveExpiry(name, before, after);
+    }
+
+    /** Moves the row that tells when a key expires. */
+    public void moveExpiry(byte[] name, ItemMeta before, ItemMeta after) {
         forgetExpiry(name, before);
         if (after.expiresAtMs() != 0) {
             batch.put(Rows.expiry(after.expiresAtMs(), name), Rows.number(after.revision()));

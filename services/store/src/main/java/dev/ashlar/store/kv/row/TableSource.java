@@ -169,7 +169,7 @@ public final class TableSource implements KeySource {
 
     public ItemMeta meta(KeyVersion version) {
         if (firstSequence == 0) {
-            return new ItemMeta(version.getModRevision(), version.getCreateRevision(), 0);
+            return new ItemMeta(version.getModRevision(), version.getCreateRevision(), version.getExpiresAtMs());
         }
         long revision = version.getSequence() == 0 ? firstSequence : version.getSequence();
         long created = version.getCreateSequence() == 0 ? revision : version.getCreateSequence();
