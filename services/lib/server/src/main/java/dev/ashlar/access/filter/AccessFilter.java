@@ -47,6 +47,7 @@ public final class AccessFilter {
 
     private static final long RECHECK_MS = 1_000;
     private static final String KEYS = "/v1/kv/";
+    private static final String TTLS = "/v1/ttl/";
     private static final String LOCKS = "/v1/locks/";
     private static final Permission PEER = new Permission.Peer();
     private static final AttributeKey<CachedCredential> ACCEPTED = AttributeKey.valueOf("ashlar.accepted");
@@ -237,15 +238,17 @@ public final class AccessFilter {
      * Returns the request path to authorize. The filter and the routes must see the same path, or access control could
      * be bypassed. Paths are normalized, except those of keys and locks, whose names may contain {@code //} and
      * {@code ..}. A path such as {@code /v1/locks/../txn} is refused, since it would be authorized as a lock but could
-     * be routed to another endpoint. That cannot happen below {@code /v1/kv/}, because the key route runs first and
-     * handles all those paths. Any other path with a semicolon is refused, since Quarkus drops {@code ;x} from a segment
+     * be routed to another endpoint. That cannot happen below {@code /v1/kv/} and {@code /v1/ttl/}, because the key
+     * route runs first and handles all those paths. Any other path with a semicolon is refused, since Quarkus drops {@code ;x} from a segment
      * before it routes.
      *
      * @throws ApiException {@code invalid_argument} if the raw and the normalized path belong to different routes
      */
     public static String path(RoutingContext routing) {
         String raw = routing.request().path();
-        if (raw != null && KeyspacePath.plain(raw).startsWith(KEYS)) {
+        if (raw != null
+                && (KeyspacePath.plain(raw).startsWith(KEYS)
+                        || KeyspacePath.plain(raw).startsWith(TTLS))) {
             return raw;
         }
         String normalized = normalized(routing);
