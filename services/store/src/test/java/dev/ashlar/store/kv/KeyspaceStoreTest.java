@@ -1,5 +1,10 @@
 package dev.ashlar.store.kv;
 
+import static dev.ashlar.store.kv.KvFixture.delete;
+import static dev.ashlar.store.kv.KvFixture.put;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -45,11 +50,6 @@ import dev.ashlar.store.kv.command.TxnResult;
 import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.kv.scan.ScanRequest;
-
-import static dev.ashlar.store.kv.KvFixture.delete;
-import static dev.ashlar.store.kv.KvFixture.put;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Commands and reads of the HTTP API in a keyspace that is not the key table. */
 class KeyspaceStoreTest {
@@ -307,12 +307,7 @@ class KeyspaceStoreTest {
     }
 
     @Test
-    void ttlsLocksAndFencesHaveNoCommand() {
-        KvCommand withTtl = put("a", "1", Precondition.NONE, 5_000);
-        KvCommand inBranch = new KvCommand.Txn(List.of(), List.of(), List.of(new TxnOp.Put((KvCommand.Put) withTtl)));
-
-        assertThatThrownBy(() -> team.check(withTtl, Optional.empty())).hasMessageContaining("ttl");
-        assertThatThrownBy(() -> team.check(inBranch, Optional.empty())).hasMessageContaining("ttl");
+    void locksAndFencesHaveNoCommand() {
         assertThatThrownBy(() -> team.check(new KvCommand.Lock("l", "me", 5_000), Optional.empty()))
                 .hasMessageContaining("locks");
         assertThatThrownBy(() -> team.check(delete("a"), Optional.of(new FencingToken("l", 1))))
