@@ -284,6 +284,7 @@ paths:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 100, default: 20}}
         - {name: previous, in: query, description: Adds the value that each change replaced, schema: {$ref: '#/components/schemas/Flag'}}
         - {name: to, in: query, description: 'The newest revision that is wanted', schema: {type: integer, format: int64, minimum: 0}}
+        - {name: after, in: query, description: 'Of revision `to`, only the keys above this one', schema: {$ref: '#/components/schemas/Bound'}}
       responses:
         '200':
           description: Newest first

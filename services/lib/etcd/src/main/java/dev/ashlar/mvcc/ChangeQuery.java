@@ -10,5 +10,12 @@ package dev.ashlar.mvcc;
  * @param bytesMax limit for {@link Changes#bytes}
  * @param isStrict whether the page is empty when the first revision does not fit. Otherwise the page has a part of that
  *     revision: at least one event, whatever its size
+ * @param contentTypes whether the page has {@link Changes#contentTypes}
  */
-public record ChangeQuery(long revision, int change, boolean prevKv, int bytesMax, boolean isStrict) {}
+public record ChangeQuery(
+        long revision, int change, boolean prevKv, int bytesMax, boolean isStrict, boolean contentTypes) {
+    /** A request without content types, which etcd's API does not have. */
+    public ChangeQuery(long revision, int change, boolean prevKv, int bytesMax, boolean isStrict) {
+        this(revision, change, prevKv, bytesMax, isStrict, false);
+    }
+}

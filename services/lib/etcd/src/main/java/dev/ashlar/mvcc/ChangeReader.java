@@ -9,6 +9,7 @@ import java.util.Optional;
 import dev.ashlar.etcd.proto.Event;
 import dev.ashlar.etcd.proto.KeyChange;
 import dev.ashlar.etcd.proto.KeyValue;
+import dev.ashlar.etcd.proto.KeyVersion;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
 
 /** Reader of a keyspace's changes for watches. Belongs to the thread that may use the table. */
@@ -37,6 +38,7 @@ final class ChangeReader {
     Changes read(ChangeQuery query) throws IOException {
         List<Row> found = scan(query);
         List<Event> events = new ArrayList<>();
+        List<String> types = new ArrayList<>();
         long bytes = 0;
         for (Row row : found) {
             if (row.change() == null) {
@@ -44,6 +46,10 @@ final class ChangeReader {
             }
             Event event = event(row.change(), query.prevKv());
             bytes += Changes.bytes(event);
+            if (query.contentTypes()) {
+                types.add(contentType(row));
+                bytes += types.getLast().length();
+            }
             if (bytes > query.bytesMax() && (query.isStrict() || !events.isEmpty())) {
                 break;
             }
@@ -55,10 +61,11 @@ final class ChangeReader {
         boolean isUncleaned = counters.getCleaning() && counters.getCleanedTo().isEmpty();
         long intact = isUncleaned ? Math.max(first, counters.getCompactedBefore()) : compacted;
         if (events.size() == found.size()) {
-            return new Changes(events, counters.getRevision(), 0, compacted, intact);
+            return new Changes(events, counters.getRevision(), 0, compacted, intact).with(types);
         }
         Row next = found.get(events.size());
-        return Changes.before(next.revision(), next.number(), events, query, compacted, intact);
+        return Changes.before(next.revision(), next.number(), events, query, compacted, intact)
+                .with(types);
     }
 
     /**
@@ -91,6 +98,12 @@ final class ChangeReader {
             before(change).ifPresent(event::setPrevKv);
         }
         return event.build();
+    }
+
+    private String contentType(Row row) throws IOException {
+        return versions.madeBy(row.change().getKv().getKey(), row.revision(), row.number())
+                .map(KeyVersion::getContentType)
+                .orElse("");
     }
 
     private static long revisionOf(KeyChange change) {

@@ -14,10 +14,24 @@ import dev.ashlar.etcd.proto.Event;
  * @param compacted lowest revision that can be read; 0 when nothing was compacted
  * @param intact lowest revision from which no change was deleted; below {@code compacted} until the {@link Cleaner}
  *     begins
+ * @param contentTypes the stored content type of each event's version; an empty list unless the query asks for them
  */
-public record Changes(List<Event> events, long to, int nextChange, long compacted, long intact) {
+public record Changes(
+        List<Event> events, long to, int nextChange, long compacted, long intact, List<String> contentTypes) {
     /** Heap for the objects of a parsed event, beside its keys and values. */
     static final long EVENT_OVERHEAD_BYTES = 200;
+
+    /** A page without content types. */
+    public Changes(List<Event> events, long to, int nextChange, long compacted, long intact) {
+        this(events, to, nextChange, compacted, intact, List.of());
+    }
+
+    /** Returns this page with the content types of its events, which are the first ones of {@code types}. */
+    Changes with(List<String> types) {
+        return types.isEmpty()
+                ? this
+                : new Changes(events, to, nextChange, compacted, intact, List.copyOf(types.subList(0, events.size())));
+    }
 
     /**
      * Returns the page that ends before the given revision. If the page has no events of an earlier revision and the
@@ -43,7 +57,8 @@ public record Changes(List<Event> events, long to, int nextChange, long compacte
 
     /** Heap that the events take. */
     public long bytes() {
-        return events.stream().mapToLong(Changes::bytes).sum();
+        return events.stream().mapToLong(Changes::bytes).sum()
+                + contentTypes.stream().mapToLong(String::length).sum();
     }
 
     static long bytes(Event event) {

@@ -17,6 +17,7 @@ public final class ForwardedChanges {
                 .setPrevKv(query.prevKv())
                 .setBytesMax(query.bytesMax())
                 .setStrict(query.isStrict())
+                .setContentTypes(query.contentTypes())
                 .build();
     }
 
@@ -26,6 +27,7 @@ public final class ForwardedChanges {
                 .setCompacted(page.compacted())
                 .setUncleaned(page.compacted() - page.intact())
                 .addAllEvents(page.events())
+                .addAllContentTypes(page.contentTypes())
                 .setNextChange(page.nextChange())
                 .setPaged(true)
                 .build()
@@ -41,7 +43,8 @@ public final class ForwardedChanges {
                     response.getHeader().getRevision(),
                     response.getNextChange(),
                     response.getCompacted(),
-                    response.getCompacted() - response.getUncleaned());
+                    response.getCompacted() - response.getUncleaned(),
+                    response.getContentTypesList());
         } catch (InvalidProtocolBufferException broken) {
             throw EtcdError.UNREADABLE.exception();
         }

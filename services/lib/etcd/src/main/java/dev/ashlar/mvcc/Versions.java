@@ -70,6 +70,16 @@ public final class Versions {
         return row.isEmpty() ? Optional.empty() : Optional.of(version(row.get()));
     }
 
+    /** The version that a change has made; empty when a compaction has deleted it. */
+    Optional<KeyVersion> madeBy(ByteString key, long revision, int change) throws IOException {
+        Optional<KeyVersion> newest = newest(key);
+        if (newest.isPresent() && newest.get().getModRevision() == revision && newest.get().getChange() == change) {
+            return newest;
+        }
+        Optional<byte[]> row = table.get(rows.older(key, revision, change));
+        return row.isEmpty() ? Optional.empty() : Optional.of(version(row.get()));
+    }
+
     /** Parses a row, which must not be changed afterwards: the version's value is a part of it, not a copy. */
     public static KeyVersion version(byte[] row) throws InvalidProtocolBufferException {
         return KeyVersion.parser().parseFrom(aliasing(UnsafeByteOperations.unsafeWrap(row)));

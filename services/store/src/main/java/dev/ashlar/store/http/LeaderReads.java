@@ -60,16 +60,16 @@ public class LeaderReads {
      * @param none the message of the 404
      */
     public void read(HttpServerRequest request, String name, int shard, Query query, String none) {
-        reads.read(exchange(request, name, shard), ReadOptions.PLAIN, (pending, options, replica) -> query.run(
-                        open(replica))
+        PendingRequest exchange = exchange(request, KeyspaceRef.KEY_TABLE, name, shard);
+        reads.read(exchange, ReadOptions.PLAIN, (pending, options, replica) -> query.run(open(pending, replica))
                 .ifPresentOrElse(
                         found -> respond(pending, replica, found), () -> pending.fail(ErrorCode.NOT_FOUND, none)));
     }
 
     /** Runs an asynchronous read on the shard's leader, and responds with 200 and the result, or with the error. */
-    public void read(HttpServerRequest request, String name, int shard, AsyncQuery query) {
-        reads.read(exchange(request, name, shard), ReadOptions.PLAIN, (pending, options, replica) -> query.run(
-                        open(replica))
+    public void read(HttpServerRequest request, KeyspaceRef keyspace, String name, int shard, AsyncQuery query) {
+        PendingRequest exchange = exchange(request, keyspace, name, shard);
+        reads.read(exchange, ReadOptions.PLAIN, (pending, options, replica) -> query.run(open(pending, replica))
                 .whenComplete((found, failed) -> pending.onLoop(() -> {
                     if (failed == null) {
                         respond(pending, replica, found);
@@ -84,23 +84,22 @@ public class LeaderReads {
                 })));
     }
 
-    private static Replica open(Replica replica) {
-        if (replica.kv().keyTable().isBeingRestored()) {
+    private static Replica open(PendingRequest pending, Replica replica) {
+        if (pending.keyspace().isKeyTable() && replica.kv().keyTable().isBeingRestored()) {
             throw KeyTableStatus.closedError();
         }
         return replica;
     }
 
-    private PendingRequest exchange(HttpServerRequest request, String name, int shard) {
-        PendingRequest exchange =
-                new PendingRequest(request, vertx.getOrCreateContext(), KeyspaceRef.KEY_TABLE, name, shard);
+    private PendingRequest exchange(HttpServerRequest request, KeyspaceRef keyspace, String name, int shard) {
+        PendingRequest exchange = new PendingRequest(request, vertx.getOrCreateContext(), keyspace, name, shard);
         deadlines.add(exchange, System.nanoTime());
         return exchange;
     }
 
     private void respond(PendingRequest pending, Replica replica, String found) {
         if (pending.claim()) {
-            pending.head(200, membership.name(), replica.kv().revision())
+            pending.head(200, membership.name(), replica.kv().keys(pending.keyspace()).revision())
                     .headers()
                     .set(HttpHeaders.CONTENT_TYPE, Headers.JSON)
                     .set(Headers.CONSISTENCY, Headers.LINEARIZABLE);

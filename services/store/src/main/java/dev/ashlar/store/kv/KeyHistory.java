@@ -10,16 +10,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import com.google.protobuf.ByteString;
+
+import dev.ashlar.common.Limits;
+import dev.ashlar.etcd.proto.KeyVersion;
+import dev.ashlar.mvcc.KeyRange;
+import dev.ashlar.mvcc.VersionHistory;
+import dev.ashlar.mvcc.Versions.Found;
 import dev.ashlar.store.kv.history.HistoryEvent;
 import dev.ashlar.store.kv.history.HistoryRows;
 import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.kv.row.StoredKey;
+import dev.ashlar.store.kv.row.TableSource;
 
 /**
- * The latest changes of a key, or of several, as far as the history of their shard still has them.
+ * The latest changes of a key, or of several, as far as they are retained: in the shard's history for the key
+ * table, and in the versions since the last compaction for any other keyspace.
  *
  * @param sinceMs time of the oldest change of any key in the history; 0 when there is none
  * @param changes newest first
@@ -28,11 +36,14 @@ import dev.ashlar.store.kv.row.StoredKey;
 public record KeyHistory(long sinceMs, List<Change> changes, boolean more) {
     private static final int READ_BYTES_MAX = 1 << 20;
 
+    /** A byte that is higher than any in UTF-8. */
+    private static final ByteString ABOVE_UTF8 = ByteString.copyFrom(new byte[] {(byte) 0xff});
+
     /**
      * One change.
      *
      * @param atMs by the clock of the shard, in milliseconds since 1970
-     * @param previous the item that the change replaced; see {@link #withPrevious}
+     * @param previous the item that the change replaced, if the query asks for it
      */
     public record Change(long atMs, HistoryEvent event, Optional<Item> previous) {
         private int bytes() {
@@ -42,23 +53,103 @@ public record KeyHistory(long sinceMs, List<Change> changes, boolean more) {
         }
     }
 
-    /** Reads the changes of one key: see {@link #read(KvReader, Predicate, long, int, long)}. */
-    public static KeyHistory read(KvReader replica, String key, long to, int changesMax, long bytesMax)
-            throws IOException {
-        return read(replica, event -> event.key().equals(key), to, changesMax, bytesMax);
+    /**
+     * The changes that a client asks for.
+     *
+     * @param name a key, or a prefix
+     * @param deleted whether only deletions are wanted
+     * @param to newest revision that is wanted
+     * @param after at revision {@code to}, only keys above this one are wanted
+     * @param previous whether each change has the item that it replaced
+     * @param bytesMax how many bytes the values may have together, unless a single change has more
+     */
+    public record Query(
+            String name,
+            boolean isPrefix,
+            boolean deleted,
+            long to,
+            String after,
+            boolean previous,
+            int changesMax,
+            long bytesMax) {
+        private boolean wants(long revision, ByteString key, boolean isDeletion) {
+            return (isDeletion || !deleted)
+                    && (revision < to || (revision == to && KeyRange.compare(key, ByteString.copyFromUtf8(after)) > 0));
+        }
+
+        private boolean wants(HistoryEvent event) {
+            return event.changesKey()
+                    && (isPrefix ? event.key().startsWith(name) : event.key().equals(name))
+                    && wants(event.revision(), ByteString.copyFromUtf8(event.key()), event.item().isEmpty());
+        }
+
+        /** Leaves out the keys that the HTTP API cannot name. */
+        private boolean wants(Found found) {
+            return wants(found.version().getModRevision(), found.key(), found.version().getDeleted())
+                    && found.key().size() <= Limits.KEY_BYTES_MAX
+                    && found.key().isValidUtf8();
+        }
+    }
+
+    /** Reads the versions of the keys of a keyspace that is not the key table. */
+    static KeyHistory ofKeyspace(VersionHistory versions, Query query) throws IOException {
+        ByteString name = ByteString.copyFromUtf8(query.name());
+        KeyRange range = new KeyRange(name, query.isPrefix() ? name.concat(ABOVE_UTF8) : ByteString.EMPTY);
+        List<Found> found = versions.latest(range, query.to(), query.changesMax() + 1, query::wants);
+        List<Change> changes = new ArrayList<>();
+        long bytes = 0;
+        for (Found one : found.subList(0, Math.min(found.size(), query.changesMax()))) {
+            Change change = change(versions, one, query.previous());
+            bytes += change.bytes();
+            if (bytes > query.bytesMax() && !changes.isEmpty()) {
+                break;
+            }
+            changes.add(change);
+        }
+        // The next page begins after a revision and a key. So a transaction's changes of one key stay together.
+        int end = changes.size();
+        while (end > 0 && end < found.size() && isSameKeyAndRevision(found.get(end - 1), found.get(end))) {
+            end--;
+        }
+        List<Change> page = end == 0 ? changes : changes.subList(0, end);
+        return new KeyHistory(versions.sinceMs(), List.copyOf(page), page.size() < found.size());
+    }
+
+    private static boolean isSameKeyAndRevision(Found one, Found other) {
+        return one.key().equals(other.key())
+                && one.version().getModRevision() == other.version().getModRevision();
+    }
+
+    private static Change change(VersionHistory versions, Found found, boolean withPrevious) throws IOException {
+        KeyVersion version = found.version();
+        HistoryEvent event = new HistoryEvent(
+                version.getModRevision(),
+                version.getDeleted() ? HistoryEvent.Kind.DELETE : HistoryEvent.Kind.PUT,
+                found.key().toStringUtf8(),
+                version.getDeleted() ? Optional.empty() : Optional.of(item(versions, found)));
+        Optional<Found> replaced = withPrevious ? versions.replacedBy(found) : Optional.empty();
+        return new Change(
+                version.getAtMs(),
+                event,
+                replaced.isEmpty() ? Optional.empty() : Optional.of(item(versions, replaced.get())));
+    }
+
+    private static Item item(VersionHistory versions, Found put) throws IOException {
+        KeyVersion version = put.version();
+        return new Item(
+                put.key().toStringUtf8(),
+                versions.value(put).toByteArray(),
+                TableSource.contentType(version),
+                version.getModRevision(),
+                version.getCreateRevision(),
+                0);
     }
 
     /**
-     * Reads the whole history, which may take some 100 ms.
-     *
-     * @param wanted which puts and deletions are wanted
-     * @param to newest revision that is wanted
-     * @param changesMax how many changes are wanted
-     * @param bytesMax how many bytes their values may have together, unless a single one has more
+     * Reads the shard's whole history. The versions of the key table cannot replace it: they lack the times of changes
+     * before data format 5, and the changes of a restore.
      */
-    public static KeyHistory read(
-            KvReader replica, Predicate<HistoryEvent> wanted, long to, int changesMax, long bytesMax)
-            throws IOException {
+    static KeyHistory ofShard(KvReader replica, Query query) throws IOException {
         Deque<Change> latest = new ArrayDeque<>();
         long sinceMs = 0;
         long bytes = 0;
@@ -80,12 +171,12 @@ public record KeyHistory(long sinceMs, List<Change> changes, boolean more) {
                 List<HistoryEvent> events = new ArrayList<>();
                 row.addTo(events, 0);
                 for (HistoryEvent event : events) {
-                    if (!event.changesKey() || event.revision() > to || !wanted.test(event)) {
+                    if (!query.wants(event)) {
                         continue;
                     }
                     latest.addFirst(new Change(row.timeMs(), event, Optional.empty()));
                     bytes += latest.getFirst().bytes();
-                    while (latest.size() > changesMax || (bytes > bytesMax && latest.size() > 1)) {
+                    while (latest.size() > query.changesMax() || (bytes > query.bytesMax() && latest.size() > 1)) {
                         bytes -= latest.removeLast().bytes();
                         more = true;
                     }
@@ -100,7 +191,7 @@ public record KeyHistory(long sinceMs, List<Change> changes, boolean more) {
      * Adds the items that the changes replaced, as far as the key table still has them. Their own puts may have left the history
      * long ago. Drops the oldest changes to stay within {@code bytesMax}.
      */
-    public KeyHistory withPrevious(KvReader replica, long bytesMax) throws IOException {
+    KeyHistory withPrevious(KvReader replica, long bytesMax) throws IOException {
         Map<String, SortedSet<Long>> revisions = new HashMap<>();
         for (Change change : changes) {
             revisions

@@ -33,6 +33,9 @@ public interface KeyReader {
     /** Runs a transaction that changes nothing, on the keys at one moment. */
     KvResult read(KvCommand.Txn txn) throws IOException;
 
+    /** Reads the latest changes of a key or a prefix, which may take some 100 ms. */
+    KeyHistory changes(KeyHistory.Query query) throws IOException;
+
     /** Revision of the last mutation that readers can see. */
     long revision();
 }

@@ -5,6 +5,7 @@ import java.util.Optional;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.mvcc.VersionHistory;
 import dev.ashlar.store.keyspace.KeyspaceReader;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.kv.command.KeyspaceRef;
@@ -53,6 +54,11 @@ record KeyspaceKeys(KeyspaceReader shard, KeyspaceRef keyspace) implements KeyRe
     }
 
     @Override
+    public KeyHistory changes(KeyHistory.Query query) throws IOException {
+        return inOpenView(view -> KeyHistory.ofKeyspace(new VersionHistory(view), query));
+    }
+
+    @Override
     public long revision() {
         return shard.keyspaces()
                 .get(keyspace.number())
@@ -61,13 +67,17 @@ record KeyspaceKeys(KeyspaceReader shard, KeyspaceRef keyspace) implements KeyRe
     }
 
     private <T> T inView(Read<T> read) throws IOException {
+        return inOpenView(view -> read.from(TableSource.ofKeyspace(view.rows(), keyspace.number()), view.revision()));
+    }
+
+    private <T> T inOpenView(KeyspaceReader.Read<T> read) throws IOException {
         return shard.readKeyspace(keyspace.number(), view -> {
             keyspace.checkLogins(shard.keyspaces()
                     .get(keyspace.number())
                     .orElseThrow(this::missing)
                     .auth());
             KeyspaceRef.checkThatOpen(view);
-            return read.from(TableSource.ofKeyspace(view.rows(), keyspace.number()), view.revision());
+            return read.from(view);
         });
     }
 

@@ -227,6 +227,12 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
     }
 
     @Override
+    public KeyHistory changes(KeyHistory.Query query) throws IOException {
+        KeyHistory history = KeyHistory.ofShard(this, query);
+        return query.previous() ? history.withPrevious(this, query.bytesMax()) : history;
+    }
+
+    @Override
     public long historyFirst() {
         return visibleHistoryFirst;
     }

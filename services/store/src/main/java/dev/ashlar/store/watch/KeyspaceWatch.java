@@ -28,6 +28,7 @@ import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.mvcc.KeyRange;
 import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.kv.history.HistoryEvent;
+import dev.ashlar.store.kv.row.ContentTypes;
 import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.replica.Replicas;
 
@@ -195,7 +196,7 @@ final class KeyspaceWatch {
     private void proceed() {
         if (!isClosed && !isBusy && revision <= backend.revision()) {
             isBusy = true;
-            backend.changes().read(loop, revision, lookahead > 0 ? lookahead : change, false, read -> {
+            backend.changes().readWithContentTypes(loop, revision, lookahead > 0 ? lookahead : change, read -> {
                 take(read);
                 text.resize(0);
             });
@@ -251,7 +252,7 @@ final class KeyspaceWatch {
             boolean isComplete = changes.isPartial()
                     ? page.changeOf(i) == lastWanted
                     : next < 0 || events.get(next).getKv().getModRevision() != own;
-            filter.encoding().event(out, Replicas.KEYSPACES, event(events.get(i)), isComplete, cursor());
+            filter.encoding().event(out, Replicas.KEYSPACES, event(changes, i), isComplete, cursor());
         }
         revision = changes.to() + 1;
         change = changes.nextChange();
@@ -305,7 +306,12 @@ final class KeyspaceWatch {
         return key.size() <= Limits.KEY_BYTES_MAX && key.isValidUtf8();
     }
 
-    private static HistoryEvent event(Event event) {
+    private static HistoryEvent event(Changes changes, int index) {
+        Event event = changes.events().get(index);
+        // A page from a leader of 0.7.0 has no content types.
+        String type = changes.contentTypes().isEmpty()
+                ? ""
+                : ContentTypes.ofStored(changes.contentTypes().get(index));
         KeyValue kv = event.getKv();
         String key = kv.getKey().toStringUtf8();
         long revision = kv.getModRevision();
@@ -316,7 +322,7 @@ final class KeyspaceWatch {
                         HistoryEvent.Kind.PUT,
                         key,
                         Optional.of(
-                                new Item(key, kv.getValue().toByteArray(), "", revision, kv.getCreateRevision(), 0)));
+                                new Item(key, kv.getValue().toByteArray(), type, revision, kv.getCreateRevision(), 0)));
     }
 
     private String cursor() {

@@ -14,6 +14,11 @@ import dev.ashlar.store.kv.command.KvCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class KeyHistoryTest {
+    private static KeyHistory read(KvFixture kv, String key, long to, int changesMax, long bytesMax)
+            throws IOException {
+        return kv.shard.reader().changes(new KeyHistory.Query(key, false, false, to, "", false, changesMax, bytesMax));
+    }
+
     private static List<String> changes(KeyHistory history) {
         return history.changes().stream()
                 .map(change -> change.event().revision()
@@ -27,19 +32,19 @@ class KeyHistoryTest {
     @Test
     void hasTheChangesOfOneKeyNewestFirst() throws IOException {
         try (KvFixture kv = new KvFixture()) {
-            assertThat(KeyHistory.read(kv.shard.reader(), "k", Long.MAX_VALUE, 9, 99))
+            assertThat(read(kv, "k", Long.MAX_VALUE, 9, 99))
                     .isEqualTo(new KeyHistory(0, List.of(), false));
             kv.apply(KvFixture.put("k", "a"), KvFixture.put("other", "b"), KvFixture.put("k", "c"));
             kv.nowMs += 1_000;
             kv.apply(KvFixture.delete("k"), new KvCommand.Lock("k", "me", 5_000), KvFixture.put("k", "d"));
 
-            KeyHistory all = KeyHistory.read(kv.shard.reader(), "k", Long.MAX_VALUE, 9, 99);
+            KeyHistory all = read(kv, "k", Long.MAX_VALUE, 9, 99);
 
             assertThat(changes(all)).containsExactly("6=d", "4 gone", "3=c", "1=a");
             assertThat(all.sinceMs()).isEqualTo(KvFixture.START_MS);
             assertThat(all.changes().getFirst().atMs()).isEqualTo(KvFixture.START_MS + 1_000);
             assertThat(all.more()).isFalse();
-            assertThat(changes(KeyHistory.read(kv.shard.reader(), "k", 5, 1, 99)))
+            assertThat(changes(read(kv, "k", 5, 1, 99)))
                     .containsExactly("4 gone");
         }
     }
@@ -51,13 +56,13 @@ class KeyHistoryTest {
                 kv.apply(KvFixture.put("k", value));
             }
 
-            assertThat(changes(KeyHistory.read(kv.shard.reader(), "k", Long.MAX_VALUE, 2, 99)))
+            assertThat(changes(read(kv, "k", Long.MAX_VALUE, 2, 99)))
                     .containsExactly("3=3333", "2=2222");
-            assertThat(changes(KeyHistory.read(kv.shard.reader(), "k", Long.MAX_VALUE, 9, 8)))
+            assertThat(changes(read(kv, "k", Long.MAX_VALUE, 9, 8)))
                     .containsExactly("3=3333", "2=2222");
-            assertThat(changes(KeyHistory.read(kv.shard.reader(), "k", Long.MAX_VALUE, 9, 1)))
+            assertThat(changes(read(kv, "k", Long.MAX_VALUE, 9, 1)))
                     .containsExactly("3=3333");
-            assertThat(KeyHistory.read(kv.shard.reader(), "k", Long.MAX_VALUE, 9, 1)
+            assertThat(read(kv, "k", Long.MAX_VALUE, 9, 1)
                             .more())
                     .isTrue();
         }
@@ -70,7 +75,7 @@ class KeyHistoryTest {
                 kv.apply(KvFixture.put(i % 2 == 0 ? "even" : "odd", "v"));
             }
 
-            assertThat(changes(KeyHistory.read(kv.shard.reader(), "odd", Long.MAX_VALUE, 100, 1_000)))
+            assertThat(changes(read(kv, "odd", Long.MAX_VALUE, 100, 1_000)))
                     .hasSize(15)
                     .endsWith("71=v");
         }
@@ -113,8 +118,8 @@ class KeyHistoryTest {
     }
 
     private static List<String> previous(KvFixture kv, String key, long bytesMax) throws IOException {
-        return KeyHistory.read(kv.shard.reader(), key, Long.MAX_VALUE, 9, 99)
-                .withPrevious(kv.shard.reader(), bytesMax)
+        return kv.shard.reader()
+                .changes(new KeyHistory.Query(key, false, false, Long.MAX_VALUE, "", true, 9, bytesMax))
                 .changes()
                 .stream()
                 .map(change -> change.previous()

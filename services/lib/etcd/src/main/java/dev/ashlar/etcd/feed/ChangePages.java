@@ -41,14 +41,15 @@ public final class ChangePages {
     public static final int SMALL_PAGE_BYTES = (int) (Budget.SMALL_BYTES / (1 + Page.COPIES));
 
     /** The methods that a record generates are slow in a native image, so they are written out. */
-    private record Wanted(Context loop, long revision, int change, boolean prevKv) {
+    private record Wanted(Context loop, long revision, int change, boolean prevKv, boolean contentTypes) {
         @Override
         public boolean equals(Object other) {
             return other instanceof Wanted that
                     && loop.equals(that.loop)
                     && revision == that.revision
                     && change == that.change
-                    && prevKv == that.prevKv;
+                    && prevKv == that.prevKv
+                    && contentTypes == that.contentTypes;
         }
 
         @Override
@@ -57,7 +58,8 @@ public final class ChangePages {
         }
 
         ChangeQuery query(boolean isSmall) {
-            return new ChangeQuery(revision, change, prevKv, isSmall ? SMALL_PAGE_BYTES : PAGE_BYTES, isSmall);
+            int bytesMax = isSmall ? SMALL_PAGE_BYTES : PAGE_BYTES;
+            return new ChangeQuery(revision, change, prevKv, bytesMax, isSmall, contentTypes);
         }
     }
 
@@ -83,11 +85,19 @@ public final class ChangePages {
      * @param reader may keep the page only by {@link Page#continueLater}: its memory is given back after the last reader
      */
     public void read(Context loop, long revision, int change, boolean prevKv, Handler<AsyncResult<Page>> reader) {
-        Wanted wanted = new Wanted(loop, revision, change, prevKv);
+        read(new Wanted(loop, revision, change, prevKv, false), reader);
+    }
+
+    /** Reads a page with {@link Changes#contentTypes}, and without previous versions. */
+    public void readWithContentTypes(Context loop, long revision, int change, Handler<AsyncResult<Page>> reader) {
+        read(new Wanted(loop, revision, change, false, true), reader);
+    }
+
+    private void read(Wanted wanted, Handler<AsyncResult<Page>> reader) {
         List<Handler<AsyncResult<Page>>> readers = reading.computeIfAbsent(wanted, first -> new ArrayList<>());
         readers.add(reader);
         if (readers.size() == 1) {
-            DeliveryQueue queue = queueOf(loop);
+            DeliveryQueue queue = queueOf(wanted.loop());
             // Readers can join until the delivery begins. So those of the page before stay together across time slices.
             read(wanted)
                     .onComplete(page ->

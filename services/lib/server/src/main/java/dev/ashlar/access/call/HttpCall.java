@@ -37,7 +37,7 @@ public enum HttpCall {
     BATCH("POST", "/v1/batch", Needs.ANY_TOKEN, Kind.BATCH, SHORT_UNLESS_STREAMED, InKeyspace.ALSO),
     TXN("POST", "/v1/txn", Needs.ANY_TOKEN, Kind.TXN, SHORT, InKeyspace.ALSO),
     WATCH("GET HEAD", "/v1/watch", Needs.READ_PREFIX, Kind.WATCH, LONG, InKeyspace.ALSO),
-    HISTORY("GET HEAD", "/v1/history", Needs.READ_PREFIX, Kind.OTHER, LARGE, InKeyspace.KEY_TABLE),
+    HISTORY("GET HEAD", "/v1/history", Needs.READ_PREFIX, Kind.OTHER, LARGE, InKeyspace.ALSO),
 
     LIST_LOCKS("GET HEAD", "/v1/locks", Needs.READ_PREFIX, Kind.LOCK, LARGE, InKeyspace.REFUSED),
     GET_LOCK("GET HEAD", "/v1/locks/{name}", Needs.READ_KEY, Kind.LOCK, LONG, InKeyspace.REFUSED),
@@ -171,12 +171,6 @@ public enum HttpCall {
          * that says so.
          */
         ONLY,
-        /**
-         * The endpoint is served directly below {@code /v1}. A cluster with one shard also serves it below
-         * {@code /v1/keyspaces/default}, which is then an alias for the keys of {@code /v1/kv}. With more shards the
-         * two have separate keys, since {@code /v1/kv} spans all shards and a keyspace lives in one.
-         */
-        KEY_TABLE,
         /**
          * The endpoint is served only directly below {@code /v1}. A request for it below {@code /v1/keyspaces/NAME}
          * gets an error that explains why keyspaces do not support it.

@@ -114,7 +114,12 @@ class ChangeFeed {
         int bytesMax = Math.clamp(request.getBytesMax(), 1, ChangePages.PAGE_BYTES);
         boolean isSmall = request.getStrict() && bytesMax <= ChangePages.SMALL_PAGE_BYTES;
         ChangeQuery query = new ChangeQuery(
-                request.getRevision(), request.getChange(), request.getPrevKv(), bytesMax, request.getStrict());
+                request.getRevision(),
+                request.getChange(),
+                request.getPrevKv(),
+                bytesMax,
+                request.getStrict(),
+                request.getContentTypes());
         EtcdLoad.reserve(
                         load.ofKeyspace(number),
                         Resource.RESPONSE_BYTES,

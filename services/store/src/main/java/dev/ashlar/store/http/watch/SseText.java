@@ -49,7 +49,7 @@ enum SseText implements Filter.Encoding {
         if (values) {
             json.writeBinaryField("value", item.value());
         }
-        // Omit an empty content type. Watches on a named keyspace are fed by etcd API events, which have none.
+        // A keyspace's event has no content type if it was read from a leader of 0.7.0.
         if (!item.contentType().isEmpty()) {
             json.writeStringField("content_type", item.contentType());
         }

@@ -77,4 +77,9 @@ public final class ContentTypes {
         }
         return code <= KNOWN.size() ? KNOWN.get((int) code - 1) : "";
     }
+
+    /** The content type of a key's version, whose row has an empty one in place of {@link #DEFAULT}. */
+    public static String ofStored(String stored) {
+        return stored.isEmpty() ? DEFAULT : stored;
+    }
 }

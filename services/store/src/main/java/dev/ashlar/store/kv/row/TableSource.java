@@ -177,7 +177,7 @@ public final class TableSource implements KeySource {
     }
 
     public static String contentType(KeyVersion version) {
-        return version.getContentType().isEmpty() ? ContentTypes.DEFAULT : version.getContentType();
+        return ContentTypes.ofStored(version.getContentType());
     }
 
     private ByteString value(KeyVersion version) throws IOException {

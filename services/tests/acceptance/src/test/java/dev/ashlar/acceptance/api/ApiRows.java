@@ -217,7 +217,7 @@ final class ApiRows {
             step("PUT", "/v1/kv/T/own?lease=f00", "1", "400 invalid_argument", "ttl and /v1/locks"),
             step("POST", "/v1/leases", "{}", "400 invalid_argument", "ttl and /v1/locks"),
             step("POST", "/v1/keyspaces/default/locks/T/l", "{}", "400 invalid_argument", "locks"),
-            step("GET", "/v1/keyspaces/default/history?key=T/own", "", "400 invalid_argument", "--rev"),
+            step("GET", "/v1/keyspaces/default/history?key=T/own", "", "200", "\"event\":\"put\""),
             step("POST", "/v1/keyspaces/default/compact", "", "200", "\"revision\":"),
             step("POST", "/v1/keyspaces/default/compact", "", "200", "\"revision\":"),
             step("POST", "/v1/keyspaces/none/compact", "", "404 not_found", "no such keyspace"),
