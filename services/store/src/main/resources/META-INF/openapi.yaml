@@ -121,6 +121,25 @@ paths:
         '500': {$ref: '#/components/responses/internal'}
         '503': {$ref: '#/components/responses/unavailable'}
         '504': {$ref: '#/components/responses/unknown'}
+  /v1/ttl/{key}:
+    parameters:
+      - $ref: '#/components/parameters/key'
+    post:
+      operationId: renewTtl
+      summary: Restart the ttl of a key that has one
+      tags: [keys]
+      parameters:
+        - {name: ttl, in: query, required: true, description: From 1s to 8760h, schema: {$ref: '#/components/schemas/Duration'}, example: 30s}
+        - $ref: '#/components/parameters/ifMatch'
+        - $ref: '#/components/parameters/idempotencyKey'
+        - $ref: '#/components/parameters/fencing'
+      responses:
+        '200': {$ref: '#/components/responses/written'}
+        '409': {$ref: '#/components/responses/conflict'}
+        '412': {$ref: '#/components/responses/precondition'}
+        '414': {$ref: '#/components/responses/keyTooLong'}
+        '503': {$ref: '#/components/responses/unavailable'}
+        '504': {$ref: '#/components/responses/unknown'}
   /v1/kv:
     get:
       operationId: scan
