@@ -49,8 +49,6 @@ BEYOND_SCHEMAS = [
     ("archiveEntries", r"'until' must be above 'after'"),
     ("copyStep", r"is no step of a migration|is not valid for this call"),
     ("putKeyspace|restoreRows|copyStep", r"Choose another name"),
-    # The calls in a keyspace share their parameters with those of /v1/kv.
-    ("put|delete|transaction|batch|deleteRange", r"in this keyspace cannot have a ttl|belong to no keyspace"),
 ]
 EXCUSES = {rule for _, rule in BEYOND_SCHEMAS}
 

@@ -74,6 +74,7 @@ paths:
         - $ref: '#/components/parameters/ifMatch'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/fencing'
+        - $ref: '#/components/parameters/fencingLease'
       requestBody:
         required: true
         description: At most 1 MiB. Any Content-Type is accepted, and stored with the value
@@ -105,6 +106,7 @@ paths:
         - $ref: '#/components/parameters/ifMatch'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/fencing'
+        - $ref: '#/components/parameters/fencingLease'
       responses:
         '204':
           description: Deleted
@@ -133,6 +135,7 @@ paths:
         - $ref: '#/components/parameters/ifMatch'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/fencing'
+        - $ref: '#/components/parameters/fencingLease'
       responses:
         '200': {$ref: '#/components/responses/written'}
         '409': {$ref: '#/components/responses/conflict'}
@@ -200,6 +203,7 @@ paths:
       tags: [keys]
       parameters:
         - $ref: '#/components/parameters/fencing'
+        - $ref: '#/components/parameters/fencingLease'
       requestBody:
         required: true
         content:
@@ -238,6 +242,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/fencing'
+        - $ref: '#/components/parameters/fencingLease'
       requestBody:
         required: true
         content:
@@ -359,6 +364,7 @@ paths:
         '429': {$ref: '#/components/responses/later'}
         '500': {$ref: '#/components/responses/internal'}
         '503': {$ref: '#/components/responses/unavailable'}
+        '504': {$ref: '#/components/responses/unknown'}
     post:
       operationId: lock
       summary: 'Acquire a lock, or renew it'
@@ -366,6 +372,11 @@ paths:
       tags: [locks]
       parameters:
         - $ref: '#/components/parameters/fencing'
+        - $ref: '#/components/parameters/fencingLease'
+        - name: Ashlar-Keep-Place
+          in: header
+          description: In a keyspace, true keeps the owner's place in the queue for 3 s after a request that did not get the lock
+          schema: {type: string, enum: ['true', 'false']}
       requestBody:
         required: true
         content:
@@ -390,6 +401,7 @@ paths:
         '500': {$ref: '#/components/responses/internal'}
         '503': {$ref: '#/components/responses/unavailable'}
         '504': {$ref: '#/components/responses/unknown'}
+        '507': {$ref: '#/components/responses/full'}
     delete:
       operationId: unlock
       summary: Release a lock
@@ -398,6 +410,7 @@ paths:
       parameters:
         - {name: owner, in: query, schema: {$ref: '#/components/schemas/Owner'}}
         - $ref: '#/components/parameters/fencing'
+        - $ref: '#/components/parameters/fencingLease'
       requestBody:
         required: false
         content:
@@ -806,6 +819,13 @@ components:
       description: Name of a keyspace; clients of etcd select it by the first label of their host name
       schema: {type: string, pattern: '^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$'}
       example: team-a
+    keyspaceOfLock:
+      name: keyspace
+      in: path
+      required: true
+      description: Name of a keyspace
+      schema: {type: string, pattern: '^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$'}
+      example: team-a
     leaseId:
       name: id
       in: path
@@ -857,6 +877,11 @@ components:
       in: header
       description: name=token of a lock of the same shard; refused unless it is held under that token. A name that is not plain ASCII begins with UTF-8'' and is percent-encoded
       schema: {type: string, pattern: '^.+=[1-9][0-9]{0,17}$'}
+    fencingLease:
+      name: Ashlar-Lease
+      in: header
+      description: With Ashlar-Fencing in a keyspace, the lease of the lock; refused unless it is held under that lease
+      schema: {$ref: '#/components/schemas/LeaseId'}
   headers:
     revision:
       description: The revision of the key, in quotes
@@ -1009,7 +1034,7 @@ components:
           type: string
           enum: [invalid_argument, unauthenticated, forbidden, not_found, method_not_allowed, cross_shard, locked, conflict, compacted, revision_mismatch, exists, fenced, key_too_long, value_too_large, unsupported_media_type, too_many_requests, internal, no_leader, draining, disk_full, stale, restoring, timeout, keyspace_full, lease_not_found, login_unavailable]
         owner: {type: string, description: Who holds the lock; with locked}
-        fencing_token: {type: integer, format: int64, description: Of the holder; with locked}
+        fencing_token: {type: integer, format: int64, description: 'Of the holder, with locked; 0 for a waiter whose turn comes first'}
         expires_in_ms: {type: integer, format: int64, description: When it becomes free at the latest; with locked}
     Written:
       type: object
@@ -1178,6 +1203,9 @@ components:
         acquired: {type: boolean, description: 'False for a renewal. True after a renewal that came too late, with a new fencing_token'}
         ttl_ms: {type: integer, format: int64}
         shard: {type: integer}
+        lease: {$ref: '#/components/schemas/LeaseId', description: In a keyspace; for Ashlar-Lease}
+        key: {type: string, description: 'In a keyspace: the key that stands for the lock'}
+        text: {type: string, description: 'In a keyspace: the value of that key'}
     History:
       type: object
       required: [items, more, since_ms, shard]
@@ -1233,6 +1261,9 @@ components:
         fencing_token: {type: integer, format: int64}
         expires_in_ms: {type: integer, format: int64, description: 'Remaining time, unless it is renewed'}
         shard: {type: integer}
+        lease: {$ref: '#/components/schemas/LeaseId', description: In a keyspace}
+        key: {type: string, description: 'In a keyspace: the key that stands for the lock'}
+        text: {type: string, description: 'In a keyspace: the value of that key, unless the holder uses the API of etcd'}
     ClusterView:
       required: [cluster_id, source, authoritative, map_epoch, shards, stores, coordinators, health, problems, auth]
     ShardInfo:

@@ -70,7 +70,8 @@ public class KeysRoute {
             HttpHeaders.IF_MATCH,
             HttpHeaders.IF_NONE_MATCH,
             "Idempotency-Key",
-            "Ashlar-Fencing");
+            "Ashlar-Fencing",
+            "Ashlar-Lease");
     private static final List<CharSequence> RESPONSE_HEADERS = List.of(
             HttpHeaders.CONTENT_TYPE,
             HttpHeaders.CONTENT_LENGTH,

@@ -142,6 +142,10 @@ public enum EtcdError {
             Code.INVALID_ARGUMENT,
             "ashlar: the name of a keyspace has 1 to 63 of a-z, 0-9 and '-', begins with a letter and does not end with '-'"),
     KEYSPACE_STAYS(Code.FAILED_PRECONDITION, "ashlar: the keyspace `default` cannot be deleted"),
+    LOCK_HELD(
+            Code.FAILED_PRECONDITION,
+            "ashlar: a client of the HTTP API holds this lock in /v1/locks; nothing was changed. Try again later, or let"
+                    + " both use a named keyspace, where they wait in one queue"),
     TOO_MANY_LEASES(
             Code.RESOURCE_EXHAUSTED,
             "ashlar: the keyspace has 100,000 leases, which is the limit; revoke some, or let keys share a lease"),

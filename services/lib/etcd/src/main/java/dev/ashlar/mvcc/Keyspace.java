@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.ObjLongConsumer;
 import java.util.zip.CRC32C;
 
 import com.google.protobuf.ByteString;
@@ -323,6 +324,11 @@ public class Keyspace {
             return true;
         });
         return answered(answer.build());
+    }
+
+    /** Visits every key that has a lease, with that lease. The visitor must not read the keyspace. */
+    public void forEachLeasedKey(ObjLongConsumer<ByteString> visitor) throws IOException {
+        leases.forEachKey(visitor);
     }
 
     /** Number of leases, counted up to a limit. */

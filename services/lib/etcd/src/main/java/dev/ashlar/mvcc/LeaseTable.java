@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 
 import com.google.protobuf.ByteString;
@@ -108,6 +109,14 @@ public final class LeaseTable {
     void forEachKey(long lease, Consumer<ByteString> visitor) throws IOException {
         table.scan(rows.attached(lease, ByteString.EMPTY), rows.afterAttached(lease), (row, value) -> {
             visitor.accept(RowKeys.keyAfterNumber(row));
+            return true;
+        });
+    }
+
+    /** Visits the keys of all leases, each with its lease. */
+    void forEachKey(ObjLongConsumer<ByteString> visitor) throws IOException {
+        table.scan(rows.attached(0, ByteString.EMPTY), rows.afterAttached(-1), (row, value) -> {
+            visitor.accept(RowKeys.keyAfterNumber(row), RowKeys.leaseOfAttached(row));
             return true;
         });
     }

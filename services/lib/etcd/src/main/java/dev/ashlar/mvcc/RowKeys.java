@@ -2,6 +2,7 @@ package dev.ashlar.mvcc;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Optional;
@@ -242,6 +243,11 @@ public final class RowKeys {
     /** As {@link #keyOfNewest}, in an array. */
     public static byte[] nameOfNewest(byte[] row) {
         return Arrays.copyOfRange(row, PREFIX_BYTES, row.length);
+    }
+
+    /** The lease in a row of {@link #ATTACHED}. */
+    static long leaseOfAttached(byte[] row) {
+        return ByteBuffer.wrap(row).getLong(PREFIX_BYTES);
     }
 
     /** The key in a row of {@link #ATTACHED} or {@link #TTL}. */

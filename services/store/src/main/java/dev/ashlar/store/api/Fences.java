@@ -1,7 +1,9 @@
 package dev.ashlar.store.api;
 
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 import io.vertx.core.http.HttpServerRequest;
 
@@ -24,11 +26,29 @@ public final class Fences {
      */
     private static final String ENCODED = "UTF-8''";
 
+    /** The ID of a lease, which is never 0. */
+    private static final Pattern LEASE = Pattern.compile("(?!0+$)[0-9a-fA-F]{1,16}");
+
     private Fences() {}
 
     /** The fencing token of a request. Throws {@code invalid_argument} if the header is not valid. */
     public static Optional<FencingToken> of(HttpServerRequest request) {
-        return Optional.ofNullable(request.getHeader(Headers.FENCING)).map(Fences::parse);
+        return Optional.ofNullable(request.getHeader(Headers.FENCING))
+                .map(Fences::parse)
+                .map(fence -> new FencingToken(fence.lock(), fence.token(), lease(request.getHeader(Headers.LEASE))));
+    }
+
+    /** Parses {@code Ashlar-Lease}; 0 without the header. */
+    static long lease(String header) {
+        if (header == null) {
+            return 0;
+        }
+        if (!LEASE.matcher(header).matches()) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "Ashlar-Lease must be the lease that the lock's response named, such as 694d8948eb578f24");
+        }
+        return HexFormat.fromHexDigitsToLong(header);
     }
 
     static FencingToken parse(String header) {

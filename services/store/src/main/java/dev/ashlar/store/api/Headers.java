@@ -18,7 +18,7 @@ public final class Headers {
     public static final CharSequence CONSISTENCY = HttpHeaders.createOptimized("Ashlar-Consistency");
     /** Response header with the remaining time to live of a key, in milliseconds. */
     public static final CharSequence EXPIRES_IN_MS = HttpHeaders.createOptimized("Ashlar-Expires-In-Ms");
-    /** Response header with the ID of the key's lease. */
+    /** In a response, the ID of the key's lease. In a request, the lease of the lock in {@link #FENCING}. */
     public static final CharSequence LEASE = HttpHeaders.createOptimized("Ashlar-Lease");
     /**
      * Response header with the current time in milliseconds on the clock by which the shard's leader expires keys. Sent
@@ -40,6 +40,9 @@ public final class Headers {
      * is still held under that fencing token.
      */
     public static final CharSequence FENCING = HttpHeaders.createOptimized("Ashlar-Fencing");
+
+    /** Request header by which a waiter keeps its place in a lock's queue for its next request. */
+    public static final CharSequence KEEP_PLACE = HttpHeaders.createOptimized("Ashlar-Keep-Place");
 
     public static final CharSequence LINEARIZABLE = HttpHeaders.createOptimized("linearizable");
     public static final CharSequence STALE = HttpHeaders.createOptimized("stale");

@@ -15,6 +15,7 @@ import org.jboss.logging.Logger;
 import dev.ashlar.access.answer.ProblemAnswer;
 import dev.ashlar.access.call.CallPath;
 import dev.ashlar.access.call.HttpCall;
+import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
@@ -76,11 +77,15 @@ public class RouteSupport {
         }
     }
 
-    /** Registers a handler for all paths below a prefix. The rest of the path is decoded and validated as a key. */
+    /**
+     * Registers a handler for all paths below a prefix, also in a keyspace. The rest of the path is decoded and
+     * validated as a key.
+     */
     public void under(Router router, String prefix, BiConsumer<HttpServerRequest, String> handler) {
-        router.route().order(ORDER).handler(routing -> {
+        // Before the route for the prefix without its last slash, which would also match an empty name.
+        router.route().order(ORDER - 1).handler(routing -> {
             HttpServerRequest request = routing.request();
-            String path = request.path();
+            String path = KeyspacePath.plain(request.path());
             if (path == null || !path.startsWith(prefix)) {
                 routing.next();
                 return;

@@ -51,26 +51,33 @@ public class ApiDocument implements OASFilter {
         for (String path : FOR_KEYS) {
             PathItem plain = document.getPaths().getPathItem(path);
             List<Parameter> parameters = new ArrayList<>();
-            parameters.add(OASFactory.createParameter().ref("keyspace"));
+            parameters.add(OASFactory.createParameter().ref(isNamed(path) ? "keyspaceOfLock" : "keyspace"));
             parameters.addAll(plain.getParameters() == null ? List.of() : plain.getParameters());
             PathItem named = OASFactory.createPathItem().parameters(parameters);
             plain.getOperations().forEach((method, operation) -> named.setOperation(method, inKeyspace(operation)));
-            document.getPaths().addPathItem(KeyspacePath.in("{name}", path), named);
+            document.getPaths().addPathItem(inKeyspace(path), named);
         }
         Operation put = document.getPaths()
-                .getPathItem(KeyspacePath.in("{name}", HttpCall.PUT_KEY.path()))
+                .getPathItem(inKeyspace(HttpCall.PUT_KEY.path()))
                 .getPUT();
         put.addParameter(OASFactory.createParameter().ref("lease"))
                 .responses(with(put.getResponses(), Map.of("404", "notFound")));
+    }
+
+    /** The path of a call in a keyspace. A path cannot have two parameters called {@code name}. */
+    public static String inKeyspace(String path) {
+        return KeyspacePath.in(isNamed(path) ? "{keyspace}" : "{name}", path);
+    }
+
+    private static boolean isNamed(String path) {
+        return path.contains("{name}");
     }
 
     private static Operation inKeyspace(Operation plain) {
         return OASFactory.createOperation()
                 .operationId(plain.getOperationId() + "InKeyspace")
                 .summary(plain.getSummary())
-                .description(
-                        "As " + plain.getOperationId() + ", in a keyspace. Only the keyspace default of a cluster with"
-                                + " one shard takes a ttl or a fence.")
+                .description("As " + plain.getOperationId() + ", in a keyspace.")
                 .addTag("keyspaces")
                 .parameters(plain.getParameters())
                 .requestBody(plain.getRequestBody())

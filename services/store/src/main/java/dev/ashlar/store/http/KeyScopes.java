@@ -3,8 +3,6 @@ package dev.ashlar.store.http;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-
-import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -19,13 +17,13 @@ import dev.ashlar.access.Access;
 import dev.ashlar.access.call.CallPath;
 import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.access.call.HttpCall.AdmissionClass;
-import dev.ashlar.access.call.HttpCall.InKeyspace;
 import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.access.load.ConnectionMemory;
 import dev.ashlar.common.admission.Load;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.api.KeyspaceDirectory;
@@ -87,22 +85,6 @@ public class KeyScopes {
     }
 
     /**
-     * Locks are not supported below {@code /v1/keyspaces/{name}}. Registers a route that tells the client so, instead
-     * of sending a plain 404.
-     */
-    void register(@Observes Router router) {
-        router.route().order(RouteSupport.ORDER).handler(routing -> {
-            if (KeyspacePath.of(routing.request().path())
-                    .filter(path -> CallPath.at(path.plain()).inKeyspace() == InKeyspace.REFUSED)
-                    .isPresent()) {
-                calls.fail(routing.request(), KeyspaceRef.noLocks());
-            } else {
-                routing.next();
-            }
-        });
-    }
-
-    /**
      * Registers the handler of an endpoint, both at the endpoint's own path and below {@code /v1/keyspaces/{name}}.
      * Requests with the path's other HTTP methods pass on to the next route.
      */
@@ -136,6 +118,16 @@ public class KeyScopes {
      * The lookup may complete asynchronously. Throws or sends an error response if the request is refused.
      */
     void enter(HttpServerRequest request, Optional<KeyspacePath> named, Consumer<KeyScope> route) {
+        enter(request, named, false, route);
+    }
+
+    /**
+     * As {@link #enter(HttpServerRequest, Optional, Consumer)}.
+     *
+     * @param renewsLock whether the request renews a lock, and so is admitted like the keep-alive of a lease
+     */
+    public void enter(
+            HttpServerRequest request, Optional<KeyspacePath> named, boolean renewsLock, Consumer<KeyScope> route) {
         int shards = calls.shards(map);
         if (named.isEmpty()) {
             route.accept(KeyScope.ofKeyTables(shards, changes.author(request, Keyspaces.DEFAULT_NAME)));
@@ -166,7 +158,7 @@ public class KeyScopes {
                 throw mayBeCreated && refused.code() == ErrorCode.CONFLICT ? StoreStart.starting() : refused;
             }
             if (!request.response().closed()) {
-                admit(request, named.get(), result.result().backend().load());
+                admit(request, named.get(), result.result().backend().load(), renewsLock);
                 route.accept(scope(named.get().keyspace(), result.result(), shards, author));
             }
         }));
@@ -203,11 +195,19 @@ public class KeyScopes {
         return new KeyspaceRef(number, access.isOn());
     }
 
-    private static void admit(HttpServerRequest request, KeyspacePath path, Load load) {
+    private static void admit(HttpServerRequest request, KeyspacePath path, Load load, boolean renewsLock) {
         ConnectionMemory memory = ConnectionMemory.of(request);
         memory.chargeTo(load.account());
         if (isForwardedRead(request, path)) {
             return; // The forwarding store has already admitted this read.
+        }
+        if (renewsLock) {
+            try {
+                memory.atEnd(load.keepAlive());
+            } catch (EtcdException beyondLimit) {
+                throw overloaded(path.keyspace());
+            }
+            return;
         }
         AdmissionClass admission = CallPath.nearest(path.plain()).admission();
         if (admission == AdmissionClass.RENEWAL) {

@@ -32,7 +32,7 @@ import dev.ashlar.store.replica.Replicas;
  * Executes the lease operations of one HTTP request as calls of etcd's API, with the same code and checks as for a gRPC
  * client. This class translates the credentials, lease IDs and errors. Runs on the event loop of the request.
  */
-final class LeaseCalls {
+public final class LeaseCalls {
     private static final Logger LOG = Logger.getLogger(LeaseCalls.class);
     private static final Pattern ID = Pattern.compile("[0-9a-fA-F]{1,16}");
 
@@ -51,6 +51,10 @@ final class LeaseCalls {
      * numbered differently, so the transaction could not check {@code If-Match}.
      */
     LeaseCalls(HttpServerRequest request, KeyScope scope) {
+        this(request, scope, endOf(request));
+    }
+
+    private LeaseCalls(HttpServerRequest request, KeyScope scope, Future<Void> gone) {
         if (scope.keyspace().isKeyTable()) {
             throw new ApiException(
                     ErrorCode.INVALID_ARGUMENT,
@@ -59,16 +63,25 @@ final class LeaseCalls {
         }
         this.keyspace = scope.name();
         this.backend = scope.backend().orElseThrow();
-        Promise<Void> gone = Promise.promise();
-        ConnectionMemory.of(request).atEnd(gone::tryComplete);
         // Lease calls run through the etcd API backend. If Ashlar's token authentication is off, that backend treats
         // any token as an etcd user's login. The HTTP API does not support etcd's users, so drop the token.
         String token = backend.asksForTokens() ? Actor.bearerToken(request) : "";
-        this.caller = new Caller(token, "", "", "", System.currentTimeMillis(), gone.future(), scope.author());
+        this.caller = new Caller(token, "", "", "", System.currentTimeMillis(), gone, scope.author());
+    }
+
+    /** Returns calls that the end of the request does not cancel, so that they can clean up after it. */
+    public static LeaseCalls outlasting(HttpServerRequest request, KeyScope scope) {
+        return new LeaseCalls(request, scope, Promise.<Void>promise().future());
+    }
+
+    private static Future<Void> endOf(HttpServerRequest request) {
+        Promise<Void> gone = Promise.promise();
+        ConnectionMemory.of(request).atEnd(gone::tryComplete);
+        return gone.future();
     }
 
     /** Formats a lease ID in hexadecimal, as etcdctl does. A JSON number would lose digits in JavaScript. */
-    static String text(long lease) {
+    public static String text(long lease) {
         return HexFormat.of().toHexDigits(lease);
     }
 
@@ -98,10 +111,15 @@ final class LeaseCalls {
      */
     <R> void send(
             Method method, Message request, Parser<R> parser, Consumer<R> served, Consumer<ApiException> refused) {
-        Future.succeededFuture()
-                .compose(now -> admitAndSend(method, request))
-                .map(response -> parse(parser, response))
+        ask(method, request, parser)
                 .onComplete(served::accept, failed -> refused.accept(problem(method, request, failed)));
+    }
+
+    /** As {@link #send}, but the future fails with the error of etcd's API, which {@link #problem} translates. */
+    public <R> Future<R> ask(Method method, Message request, Parser<R> parser) {
+        return Future.succeededFuture()
+                .compose(now -> admitAndSend(method, request))
+                .map(response -> parse(parser, response));
     }
 
     private Future<ByteString> admitAndSend(Method method, Message request) {
@@ -121,7 +139,7 @@ final class LeaseCalls {
         }
     }
 
-    private ApiException problem(Method method, Message request, Throwable failed) {
+    public ApiException problem(Method method, Message request, Throwable failed) {
         EtcdError error = failed instanceof EtcdException refused ? refused.error() : EtcdError.UNREADABLE;
         return switch (error) {
             case LEASE_NOT_FOUND -> notFound();

@@ -1,6 +1,7 @@
 package dev.ashlar.store.http;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
@@ -18,15 +19,17 @@ import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.etcd.proto.TxnResponse;
 import dev.ashlar.store.api.RouteSupport;
+import dev.ashlar.store.kv.command.FencingToken;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.row.LockKeys;
 
 /**
  * An HTTP put that attaches its key to a lease. The Raft commands of the HTTP API have no field for a lease, so this
  * put runs as an etcd transaction. It therefore supports neither a content type nor an idempotency key.
  */
-record LeasedPut(LeaseCalls calls, long lease) {
+record LeasedPut(LeaseCalls calls, long lease, Optional<FencingToken> fence) {
     /**
      * Parses the lease ID of a put, or throws an {@link ApiException} if it is invalid. Also throws if the put has an
      * idempotency key or addresses the keys of {@code /v1/kv} (also served as keyspace {@code default} in a one-shard
@@ -41,16 +44,46 @@ record LeasedPut(LeaseCalls calls, long lease) {
                     "a put with a lease takes no Idempotency-Key. Nothing was changed; leave it out, and after an unknown"
                             + " outcome read the key and its header Ashlar-Lease");
         }
-        return new LeasedPut(calls, LeaseCalls.id(id));
+        return new LeasedPut(calls, LeaseCalls.id(id), RouteSupport.fence(request));
     }
 
     void send(KvCommand.Put put, Consumer<KvResult> served, Consumer<ApiException> refused) {
+        TxnRequest write = transaction(put);
         calls.send(
                 Method.TXN,
-                transaction(put),
+                fence.map(given -> fenced(given, write)).orElse(write),
                 TxnResponse.parser(),
-                response -> served.accept(result(response)),
+                response -> {
+                    if (fence.isEmpty()) {
+                        served.accept(result(response));
+                    } else if (response.getSucceeded()) {
+                        served.accept(result(response.getResponses(0).getResponseTxn()));
+                    } else {
+                        RangeResponse lock = response.getResponses(0).getResponseRange();
+                        boolean isHeld = lock.getKvsCount() > 0 && lock.getKvs(0).getLease() != 0;
+                        refused.accept(fence.get().refusal(isHeld ? lock.getKvs(0).getCreateRevision() : 0));
+                    }
+                },
                 refused);
+    }
+
+    /** Nests a transaction in the comparisons of {@link FencingToken#isOf}. If they fail, the lock's key is read. */
+    private static TxnRequest fenced(FencingToken fence, TxnRequest write) {
+        ByteString lock = ByteString.copyFromUtf8(LockKeys.keyOf(fence.lock()));
+        return TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder()
+                        .setKey(lock)
+                        .setTarget(Compare.CompareTarget.CREATE)
+                        .setCreateRevision(fence.token()))
+                .addCompare(Compare.newBuilder()
+                        .setKey(lock)
+                        .setTarget(Compare.CompareTarget.LEASE)
+                        .setResult(fence.lease() == 0 ? Compare.CompareResult.NOT_EQUAL : Compare.CompareResult.EQUAL)
+                        .setLease(fence.lease()))
+                .addSuccess(RequestOp.newBuilder().setRequestTxn(write))
+                .addFailure(RequestOp.newBuilder()
+                        .setRequestRange(RangeRequest.newBuilder().setKey(lock).setKeysOnly(true)))
+                .build();
     }
 
     /**

@@ -36,6 +36,12 @@ public interface KeyReader {
     /** Reads the latest changes of a key or a prefix, which may take some 100 ms. */
     KeyHistory changes(KeyHistory.Query query) throws IOException;
 
+    /**
+     * Returns the locks that are held and whose names begin with a prefix, in order. {@code nowMs}, by the leader's
+     * clock, only affects the remaining times.
+     */
+    KvResult.HeldLocks heldLocks(KvCommand.FindLocks question, long nowMs) throws IOException;
+
     /** Revision of the last mutation that readers can see. */
     long revision();
 }

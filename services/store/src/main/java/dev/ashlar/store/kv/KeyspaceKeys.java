@@ -59,6 +59,11 @@ record KeyspaceKeys(KeyspaceReader shard, KeyspaceRef keyspace) implements KeyRe
     }
 
     @Override
+    public KvResult.HeldLocks heldLocks(KvCommand.FindLocks question, long nowMs) throws IOException {
+        return inOpenView(view -> new LeasedLocks(view, keyspace.number(), nowMs).list(question));
+    }
+
+    @Override
     public long revision() {
         return shard.keyspaces()
                 .get(keyspace.number())

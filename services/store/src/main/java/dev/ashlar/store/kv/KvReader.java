@@ -7,7 +7,6 @@ import java.util.Optional;
 import dev.ashlar.store.keyspace.KeyspaceReader;
 import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.kv.command.KvCommand;
-import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.LockHolder;
 import dev.ashlar.store.kv.history.HistoryRows;
 import dev.ashlar.store.kv.row.KeyTableStatus;
@@ -29,12 +28,6 @@ public interface KvReader extends KeyReader, KeyspaceReader {
      * remaining time.
      */
     Optional<LockHolder> lockHolder(String name, long nowMs) throws IOException;
-
-    /**
-     * Returns the locks that are held and whose names begin with a prefix, in order. {@code nowMs} is as for
-     * {@link #lockHolder}.
-     */
-    KvResult.HeldLocks heldLocks(KvCommand.FindLocks question, long nowMs) throws IOException;
 
     /**
      * Reads the mutations after a revision, as far as they are applied here: at most {@code bytesMax} bytes, or a

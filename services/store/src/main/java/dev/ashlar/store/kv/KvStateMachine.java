@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.proto.KeyTableRow;
@@ -185,6 +186,11 @@ public final class KvStateMachine extends KeyspaceStateMachine {
     @Override
     protected Applied apply(KeyspaceCommand command, long nowMs) throws IOException {
         beginCommand(command.getFormat());
+        if (command.getFormat() >= DataDirectory.FORMAT_5
+                && command.getKeyspace() == Keyspaces.DEFAULT
+                && keys.isDefault()) {
+            locks.checkEntries(command, keys.store().keys(), nowMs);
+        }
         if (!command.hasMigration()) {
             return keys.apply(command);
         }
@@ -293,6 +299,12 @@ public final class KvStateMachine extends KeyspaceStateMachine {
             store = keys.storeOf(envelope);
         } catch (ApiException closed) {
             return new KvResult.Rejected(closed.code(), closed.getMessage());
+        }
+        if (envelope.fence().isPresent()) {
+            Optional<KvResult> refusal = LockTable.refusal(envelope.fence().get(), store.keys());
+            if (refusal.isPresent()) {
+                return refusal.get();
+            }
         }
         KeyCommands commands = keys.commandsOf(store);
         Optional<KvResult> full = commands.refusal(envelope.command());

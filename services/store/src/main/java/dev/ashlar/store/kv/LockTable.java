@@ -2,9 +2,15 @@ package dev.ashlar.store.kv;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 
-import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.PutRequest;
+import dev.ashlar.etcd.proto.RequestOp;
+import dev.ashlar.etcd.proto.TxnRequest;
+import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.store.kv.command.FencingToken;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
@@ -14,9 +20,12 @@ import dev.ashlar.store.kv.history.HistoryEvent;
 import dev.ashlar.store.kv.row.ByteReader;
 import dev.ashlar.store.kv.row.ByteWriter;
 import dev.ashlar.store.kv.row.ExpiryFront;
+import dev.ashlar.store.kv.row.KeySource;
 import dev.ashlar.store.kv.row.Keys;
+import dev.ashlar.store.kv.row.LockKeys;
 import dev.ashlar.store.kv.row.Rows;
 import dev.ashlar.store.kv.row.ShardCounters;
+import dev.ashlar.store.kv.row.StoredKey;
 
 /**
  * Locks of one shard, with their owners and expiry times.
@@ -125,12 +134,60 @@ final class LockTable {
         if (!free && held.get().token() == fence.token()) {
             return Optional.empty();
         }
-        String now = free
-                ? "is held by nobody now"
-                : "is held under token " + held.get().token() + " now";
-        return Optional.of(new KvResult.Rejected(
-                ErrorCode.FENCED,
-                "the lock that token " + fence.token() + " belongs to " + now + ", nothing was changed"));
+        return rejected(fence.refusal(free ? 0 : held.get().token()));
+    }
+
+    /**
+     * As {@link #refusal(FencingToken, long)}, for a lock in a keyspace. The lease's time is not compared: a late
+     * keep-alive can revive a lease that is due, and a token that was refused once must stay refused.
+     */
+    static Optional<KvResult> refusal(FencingToken fence, KeySource keys) throws IOException {
+        Optional<StoredKey> lock =
+                keys.get(Keys.bytes(LockKeys.keyOf(fence.lock()))).filter(key -> key.lease() != 0);
+        long token = lock.map(key -> key.meta().createRevision()).orElse(0L);
+        return lock.isPresent() && fence.isOf(token, lock.get().lease())
+                ? Optional.empty()
+                : rejected(fence.refusal(token));
+    }
+
+    private static Optional<KvResult> rejected(ApiException refusal) {
+        return Optional.of(new KvResult.Rejected(refusal.code(), refusal.getMessage()));
+    }
+
+    /**
+     * Refuses a command of etcd's API that can add an entry to the queue of a lock that this table holds.
+     * {@code LockGuard} keeps the two kinds of locks apart in the other direction.
+     *
+     * @param keys the keys of the key table, which the command is for
+     */
+    void checkEntries(KeyspaceCommand command, KeySource keys, long timeMs) throws IOException {
+        checkEntry(command.getPut(), keys, timeMs);
+        checkEntries(command.getTxn(), keys, timeMs);
+    }
+
+    private void checkEntries(TxnRequest txn, KeySource keys, long timeMs) throws IOException {
+        for (List<RequestOp> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
+            for (RequestOp step : branch) {
+                if (step.hasRequestTxn()) {
+                    checkEntries(step.getRequestTxn(), keys, timeMs);
+                } else {
+                    checkEntry(step.getRequestPut(), keys, timeMs);
+                }
+            }
+        }
+    }
+
+    private void checkEntry(PutRequest put, KeySource keys, long timeMs) throws IOException {
+        if (put.getLease() == 0) {
+            return;
+        }
+        byte[] key = put.getKey().toByteArray();
+        Optional<String> name = LockKeys.lockOfEntry(key, put.getLease());
+        if (name.isPresent()
+                && held(name.get()).filter(lock -> lock.expiresAtMs() > timeMs).isPresent()
+                && keys.get(key).filter(entry -> entry.lease() == put.getLease()).isEmpty()) {
+            throw EtcdError.LOCK_HELD.exception();
+        }
     }
 
     private Optional<Held> held(String name) throws IOException {

@@ -91,6 +91,11 @@ final class ShardKeys {
         return new KeyTableStatus(row, table.map(MvccKeyspace::nextCleaningMs).orElse(Long.MAX_VALUE), isBeingCopied());
     }
 
+    /** See {@link KeyTableStatus#isDefault}. */
+    boolean isDefault() {
+        return row.isPresent() && row.get().getKeyspace() == Keyspaces.DEFAULT;
+    }
+
     /** See {@link MvccKeyspace#changesBeforeCleaning}. Writes of older data formats never clean. */
     long changesBeforeCleaning(int scope) {
         long changes = keyspaces.get(scope).orElse(null) instanceof MvccKeyspace keyspace

@@ -16,7 +16,7 @@ import dev.ashlar.access.call.CallPath;
 import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.access.call.HttpCall.InKeyspace;
 import dev.ashlar.access.call.Kind;
-import dev.ashlar.access.filter.KeyspacePath;
+import dev.ashlar.store.http.ApiDocument;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -35,7 +35,7 @@ class HttpCallTest {
                     declared.add(method + " " + call.path());
                 }
                 if (inKeyspace == InKeyspace.ONLY || inKeyspace == InKeyspace.ALSO) {
-                    declared.add(method + " " + KeyspacePath.in("{name}", call.path()));
+                    declared.add(method + " " + ApiDocument.inKeyspace(call.path()));
                 }
             }
         }

@@ -81,6 +81,8 @@ class CommandWeightTest {
 
         assertThat(weigh(delete, Optional.of(new FencingToken("lock", 9)), KeyspaceRef.KEY_TABLE))
                 .isEqualTo(new CommandWeight(KeyspaceRef.KEY_TABLE.tenant(), 1));
+        assertThat(weigh(delete, Optional.of(new FencingToken("lock", 9, 5)), keyspace))
+                .isEqualTo(new CommandWeight(keyspace.tenant(), 1));
         assertThat(weigh(delete, Optional.empty(), keyspace)).isEqualTo(new CommandWeight(keyspace.tenant(), 1));
         assertThat(weigh(new KvCommand.DeleteRange("a", "", 0), Optional.empty(), keyspace))
                 .isEqualTo(new CommandWeight(keyspace.tenant(), HEAVY));

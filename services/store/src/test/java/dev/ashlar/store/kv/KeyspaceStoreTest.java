@@ -307,11 +307,23 @@ class KeyspaceStoreTest {
     }
 
     @Test
-    void locksAndFencesHaveNoCommand() {
-        assertThatThrownBy(() -> team.check(new KvCommand.Lock("l", "me", 5_000), Optional.empty()))
-                .hasMessageContaining("locks");
-        assertThatThrownBy(() -> team.check(delete("a"), Optional.of(new FencingToken("l", 1))))
-                .hasMessageContaining("fencing");
+    void aLockHasNoCommand() {
+        assertThatThrownBy(() -> team.check(new KvCommand.Lock("l", "me", 5_000)))
+                .hasMessageContaining("no such command");
+    }
+
+    @Test
+    void aFollowerDecodesAFenceWithItsLeaseButFormat4HasNone() {
+        Optional<FencingToken> fence = Optional.of(new FencingToken("l", 7, -9));
+        KvEnvelope envelope =
+                KvEnvelope.of(delete("a"), 4, kv.nowMs, Optional.empty(), fence).in(team);
+        byte[] bytes = KvCommandCodec.encode(envelope);
+
+        assertThat(envelope.format()).isEqualTo(5);
+        assertThat(bytes).hasSize(KvCommandCodec.expectedBytes(envelope));
+        assertThat(KvCommandCodec.decode(bytes)).contains(envelope);
+        bytes[0] = 4;
+        assertThat(KvCommandCodec.decode(bytes)).isEmpty();
     }
 
     @Test

@@ -5,10 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.LeaseGrantRequest;
+import dev.ashlar.etcd.proto.PutRequest;
+import dev.ashlar.etcd.proto.RequestOp;
+import dev.ashlar.etcd.proto.TxnRequest;
+import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.store.kv.command.FencingToken;
 import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.kv.command.KvCallback;
@@ -72,6 +79,36 @@ class LockTableTest {
     private static void assertFenced(KvResult result) {
         assertThat(result).isInstanceOfSatisfying(KvResult.Rejected.class, rejected -> assertThat(rejected.code())
                 .isEqualTo(ErrorCode.FENCED));
+    }
+
+    @Test
+    void fromFormat5OnEtcdCannotEnterTheQueueOfAHeldLock() throws IOException {
+        for (long lease : List.of(10L, 11L)) {
+            kv.etcd(KeyspaceCommand.newBuilder()
+                    .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(lease).setTTL(600)));
+        }
+        lock("a");
+        KeyspaceCommand.Builder nested = KeyspaceCommand.newBuilder()
+                .setFormat(5)
+                .setTxn(TxnRequest.newBuilder()
+                        .addSuccess(RequestOp.newBuilder()
+                                .setRequestTxn(TxnRequest.newBuilder()
+                                        .addSuccess(RequestOp.newBuilder()
+                                                .setRequestPut(entry(5, "l/b", 11).getPut())))));
+
+        assertThat(kv.refusal(entry(0, "l/a", 10))).as("format 4").isEmpty();
+        assertThat(kv.refusal(entry(5, "l/a", 10))).as("an entry that exists").isEmpty();
+        assertThat(kv.refusal(entry(5, "l/c", 11))).as("no entry").isEmpty();
+        assertThat(kv.refusal(entry(5, "l/b", 11))).isEqualTo(EtcdError.LOCK_HELD.text());
+        assertThat(kv.refusal(nested)).isEqualTo(EtcdError.LOCK_HELD.text());
+        kv.nowMs += TTL_MS;
+        assertThat(kv.refusal(nested)).as("after the TTL").isEmpty();
+    }
+
+    private static KeyspaceCommand.Builder entry(int format, String key, long lease) {
+        return KeyspaceCommand.newBuilder()
+                .setFormat(format)
+                .setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setLease(lease));
     }
 
     @Test

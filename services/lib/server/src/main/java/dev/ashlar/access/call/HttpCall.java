@@ -39,9 +39,9 @@ public enum HttpCall {
     WATCH("GET HEAD", "/v1/watch", Needs.READ_PREFIX, Kind.WATCH, LONG, InKeyspace.ALSO),
     HISTORY("GET HEAD", "/v1/history", Needs.READ_PREFIX, Kind.OTHER, LARGE, InKeyspace.ALSO),
 
-    LIST_LOCKS("GET HEAD", "/v1/locks", Needs.READ_PREFIX, Kind.LOCK, LARGE, InKeyspace.REFUSED),
-    GET_LOCK("GET HEAD", "/v1/locks/{name}", Needs.READ_KEY, Kind.LOCK, LONG, InKeyspace.REFUSED),
-    CHANGE_LOCK("POST DELETE", "/v1/locks/{name}", Needs.WRITE_KEY, Kind.LOCK, LONG, InKeyspace.REFUSED),
+    LIST_LOCKS("GET HEAD", "/v1/locks", Needs.READ_PREFIX, Kind.LOCK, LARGE, InKeyspace.ALSO),
+    GET_LOCK("GET HEAD", "/v1/locks/{name}", Needs.READ_KEY, Kind.LOCK, LONG, InKeyspace.ALSO),
+    CHANGE_LOCK("POST DELETE", "/v1/locks/{name}", Needs.WRITE_KEY, Kind.LOCK, LONG, InKeyspace.ALSO),
 
     GRANT_LEASE("POST", "/v1/leases", Needs.ANY_TOKEN, Kind.OTHER, SHORT, InKeyspace.ONLY),
     RENEW_LEASE("POST", "/v1/leases/{id}/renew", Needs.ANY_TOKEN, Kind.OTHER, RENEWAL, InKeyspace.ONLY),
@@ -170,12 +170,7 @@ public enum HttpCall {
          * The endpoint is served only below {@code /v1/keyspaces/NAME}. A request that names no keyspace gets an error
          * that says so.
          */
-        ONLY,
-        /**
-         * The endpoint is served only directly below {@code /v1}. A request for it below {@code /v1/keyspaces/NAME}
-         * gets an error that explains why keyspaces do not support it.
-         */
-        REFUSED
+        ONLY
     }
 
     private final String methods;

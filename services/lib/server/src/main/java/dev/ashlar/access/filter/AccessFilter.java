@@ -252,13 +252,13 @@ public final class AccessFilter {
             return raw;
         }
         String normalized = normalized(routing);
-        if (raw == null || !raw.startsWith(LOCKS)) {
+        if (raw == null || !KeyspacePath.plain(raw).startsWith(LOCKS)) {
             if (normalized.indexOf(';') >= 0) {
                 throw new ApiException(ErrorCode.INVALID_ARGUMENT, "this path cannot contain ';'");
             }
             return normalized;
         }
-        if (normalized.startsWith(LOCKS)) {
+        if (KeyspacePath.plain(normalized).startsWith(LOCKS)) {
             return raw;
         }
         throw new ApiException(

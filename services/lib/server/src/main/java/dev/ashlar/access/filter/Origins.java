@@ -121,7 +121,9 @@ public final class Origins {
                         "If-None-Match",
                         "Idempotency-Key",
                         "Last-Event-ID",
-                        "Ashlar-Fencing"))
+                        "Ashlar-Fencing",
+                        "Ashlar-Keep-Place",
+                        "Ashlar-Lease"))
                 .exposedHeaders(Set.of(
                         "ETag",
                         "Retry-After",

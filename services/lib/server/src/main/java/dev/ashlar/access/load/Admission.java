@@ -11,7 +11,6 @@ import io.vertx.ext.web.RoutingContext;
 
 import dev.ashlar.access.call.CallPath;
 import dev.ashlar.access.call.HttpCall.AdmissionClass;
-import dev.ashlar.access.call.HttpCall.InKeyspace;
 import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.common.admission.ConcurrencyLimit;
@@ -112,10 +111,7 @@ public final class Admission {
     }
 
     private static boolean mayBeLarge(String path) {
-        String plain = KeyspacePath.plain(path);
-        CallPath call = CallPath.at(plain);
-        return call.admission() == AdmissionClass.LARGE
-                && (call.inKeyspace() != InKeyspace.REFUSED || plain.equals(path));
+        return CallPath.at(KeyspacePath.plain(path)).admission() == AdmissionClass.LARGE;
     }
 
     private void refuse(RoutingContext routing, ApiException problem) {

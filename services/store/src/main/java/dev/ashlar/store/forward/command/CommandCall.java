@@ -15,7 +15,7 @@ public record CommandCall(
         KvCommand command, Optional<String> idempotencyKey, Optional<FencingToken> fence, KeyspaceRef keyspace) {
     public CommandCall {
         idempotencyKey.ifPresent(Keys::checkIdempotencyKey);
-        keyspace.check(command, fence);
+        keyspace.check(command);
     }
 
     /** A command for the key table. */

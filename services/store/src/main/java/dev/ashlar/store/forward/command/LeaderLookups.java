@@ -80,13 +80,13 @@ public class LeaderLookups {
     }
 
     /** Answers with {@link KvResult.HeldLocks}. */
-    void find(Replica replica, KvCommand.FindLocks question, KvCallback told) {
+    void find(Replica replica, KeyspaceRef keyspace, KvCommand.FindLocks question, KvCallback told) {
         whenLeading(
                 replica,
-                Scope.ALL,
+                keyspace.isKeyTable() ? Scope.ALL : keyspace.tenant(),
                 searches,
                 told,
-                () -> told.applied(replica.kv().heldLocks(question, replica.nowMs())));
+                () -> told.applied(replica.kv().keys(keyspace).heldLocks(question, replica.nowMs())));
     }
 
     /** Deletes one part of a range; {@code told} gets {@link KvResult.RangeDeleted}. */

@@ -54,6 +54,7 @@ public class LocalCommands {
     private final Replicas replicas;
     private final RequestDeadlines deadlines;
     private final LeaderLookups lookups;
+    private final LockGuard guard;
     private final Budget budget;
     private final LoginGate logins;
     private final MigrationGate gate;
@@ -64,6 +65,7 @@ public class LocalCommands {
             Replicas replicas,
             RequestDeadlines deadlines,
             LeaderLookups lookups,
+            LockGuard guard,
             StoreMemory memory,
             LoginGate logins,
             MigrationGate gate) {
@@ -74,6 +76,7 @@ public class LocalCommands {
         this.replicas = replicas;
         this.deadlines = deadlines;
         this.lookups = lookups;
+        this.guard = guard;
     }
 
     /**
@@ -115,7 +118,7 @@ public class LocalCommands {
             logins.check(replica, call.keyspace());
         }
         boolean isOfLocks = call.command() instanceof KvCommand.Lock || call.command() instanceof KvCommand.FindLocks;
-        if (isOfLocks && replica.kv().keyTable().isBeingRestored()) {
+        if (isOfLocks && call.keyspace().isKeyTable() && replica.kv().keyTable().isBeingRestored()) {
             throw KeyTableStatus.closedError();
         }
         if (call.command() instanceof KvCommand.DeleteRange range && LeaderLookups.isSearch(call)) {
@@ -123,7 +126,10 @@ public class LocalCommands {
         } else if (call.command() instanceof KvCommand.Txn txn && LeaderLookups.isRead(call)) {
             read(replica, call.keyspace(), txn, told, collector);
         } else if (call.command() instanceof KvCommand.FindLocks question) {
-            lookups.find(replica, question, told);
+            lookups.find(replica, call.keyspace(), question, told);
+        } else if (call.command() instanceof KvCommand.Lock lock
+                && LockGuard.applies(replica, replicas.format(), call)) {
+            guard.acquire(replica, replicas.format(), lock, told);
         } else {
             withMemory(expectedMemory(replica, call), call.keyspace(), collector, told, () -> replica.group()
                     .submit(KvSubmission.of(

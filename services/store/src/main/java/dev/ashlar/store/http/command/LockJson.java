@@ -11,10 +11,12 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.api.JsonText;
 import dev.ashlar.store.http.JsonFields;
+import dev.ashlar.store.http.LeaseCalls;
 import dev.ashlar.store.kv.command.HeldLock;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.LockHolder;
+import dev.ashlar.store.replica.Replicas;
 
 /** Parses requests for locks, and writes their responses as JSON. Pure. */
 final class LockJson {
@@ -46,14 +48,33 @@ final class LockJson {
     }
 
     static String held(KvCommand.Lock lock, KvResult.LockHeld held, int shard) {
+        return JsonText.object(json -> writeHeld(json, lock, held, lock.ttlMs(), shard));
+    }
+
+    static String held(KvCommand.Lock lock, LockQueue.Renewed renewed, boolean acquired) {
+        KvResult.LockHeld held = new KvResult.LockHeld(renewed.hold().token(), acquired);
         return JsonText.object(json -> {
-            json.writeStringField("name", lock.name());
-            json.writeStringField("owner", lock.owner());
-            json.writeNumberField("fencing_token", held.token());
-            json.writeBooleanField("acquired", held.acquired());
-            json.writeNumberField("ttl_ms", lock.ttlMs());
-            json.writeNumberField("shard", shard);
+            writeHeld(json, lock, held, renewed.ttlMs(), Replicas.KEYSPACES);
+            writeKey(json, renewed.hold());
         });
+    }
+
+    private static void writeHeld(
+            JsonGenerator json, KvCommand.Lock lock, KvResult.LockHeld held, long ttlMs, int shard) throws IOException {
+        json.writeStringField("name", lock.name());
+        json.writeStringField("owner", lock.owner());
+        json.writeNumberField("fencing_token", held.token());
+        json.writeBooleanField("acquired", held.acquired());
+        json.writeNumberField("ttl_ms", ttlMs);
+        json.writeNumberField("shard", shard);
+    }
+
+    private static void writeKey(JsonGenerator json, LockQueue.Front hold) throws IOException {
+        json.writeStringField("lease", LeaseCalls.text(hold.lease()));
+        json.writeStringField("key", hold.key());
+        if (!hold.text().isEmpty()) {
+            json.writeStringField("text", hold.text());
+        }
     }
 
     static String list(List<HeldLock> locks, boolean more) {
@@ -75,6 +96,15 @@ final class LockJson {
             json.writeStringField("name", name);
             writeHolder(json, held);
             json.writeNumberField("shard", shard);
+        });
+    }
+
+    static String holder(String name, LockHolder held, LockQueue.Front hold) {
+        return JsonText.object(json -> {
+            json.writeStringField("name", name);
+            writeHolder(json, held);
+            json.writeNumberField("shard", Replicas.KEYSPACES);
+            writeKey(json, hold);
         });
     }
 

@@ -14,6 +14,8 @@ import io.vertx.ext.web.Router;
 
 import dev.ashlar.access.call.CallPath;
 import dev.ashlar.access.call.HttpCall;
+import dev.ashlar.access.filter.KeyspacePath;
+import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.key.ShardHash;
@@ -21,18 +23,22 @@ import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.api.AccessRoute;
 import dev.ashlar.store.api.Bodies;
 import dev.ashlar.store.api.RouteSupport;
+import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.forward.command.CommandCall;
+import dev.ashlar.store.http.KeyScope;
+import dev.ashlar.store.http.KeyScopes;
 import dev.ashlar.store.http.LeaderReads;
 import dev.ashlar.store.kv.command.FencingToken;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.LockHolder;
-import dev.ashlar.store.membership.ClusterMap;
+import dev.ashlar.store.kv.row.LockKeys;
 import dev.ashlar.store.watch.Feed;
 import dev.ashlar.store.watch.Listener;
 
 /**
- * {@code GET}, {@code POST} and {@code DELETE /v1/locks/{name}}.
+ * {@code GET}, {@code POST} and {@code DELETE /v1/locks/{name}}, also in a keyspace. This class parses every request,
+ * and serves the locks of the shards; {@link KeyspaceLocks} serves those of a keyspace.
  *
  * <ol>
  *   <li>Acquiring is idempotent: the current owner renews the lock, and keeps its fencing token.
@@ -48,14 +54,17 @@ import dev.ashlar.store.watch.Listener;
  */
 @Singleton
 public class LockRoute {
+    static final long RETRY_MS = 300;
+
     private static final CallPath PATH = CallPath.of(HttpCall.GET_LOCK);
     private static final String NOT_HELD = "nobody holds the lock";
     private static final int BODY_BYTES_MAX = 4_096;
-    private static final long RETRY_MS = 300;
     private static final long AFTER_EXPIRY_MS = 20;
 
     private final Vertx vertx;
-    private final ClusterMap map;
+    private final KeyScopes scopes;
+    private final StoreStart start;
+    private final KeyspaceLocks inKeyspaces;
     private final Commands commands;
     private final Feed feed;
     private final Bodies bodies;
@@ -66,7 +75,9 @@ public class LockRoute {
     @Inject
     LockRoute(
             Vertx vertx,
-            ClusterMap map,
+            KeyScopes scopes,
+            StoreStart start,
+            KeyspaceLocks inKeyspaces,
             Commands commands,
             Feed feed,
             Bodies bodies,
@@ -74,7 +85,9 @@ public class LockRoute {
             LeaderReads reads,
             AccessRoute access) {
         this.vertx = vertx;
-        this.map = map;
+        this.scopes = scopes;
+        this.start = start;
+        this.inKeyspaces = inKeyspaces;
         this.commands = commands;
         this.feed = feed;
         this.bodies = bodies;
@@ -88,45 +101,74 @@ public class LockRoute {
     }
 
     private void handle(HttpServerRequest request, String name) {
-        boolean acquire = request.method().equals(HttpMethod.POST);
-        boolean read =
-                request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
         RouteSupport.checkMethod(request, PATH, "a lock");
-        boolean release = !acquire && !read;
+        boolean acquire = request.method().equals(HttpMethod.POST);
+        boolean release = request.method().equals(HttpMethod.DELETE);
         QueryString query = QueryString.parse(request.query(), release ? Set.of("owner") : Set.of());
-        int shard = ShardHash.shardOf(name, calls.shards(map));
-        if (read) {
-            LeaderReads.Query holder = replica ->
-                    replica.kv().lockHolder(name, replica.nowMs()).map(held -> LockJson.holder(name, held, shard));
-            reads.read(request, name, shard, holder, NOT_HELD);
-            return;
-        }
-        Optional<FencingToken> fence =
-                RouteSupport.fence(request).filter(given -> given.lock().equals(name));
-        if (query.has("owner")) {
-            release(request, shard, new KvCommand.Unlock(name, query.text("owner")), fence);
-            return;
-        }
-        bodies.read(
-                request,
-                BODY_BYTES_MAX,
-                body -> calls.guarded(request, () -> {
-                    if (acquire) {
-                        LockJson.Acquisition acquisition = LockJson.acquire(name, body);
-                        new Acquiring(request, shard, acquisition, fence).attempt();
-                    } else {
-                        release(request, shard, LockJson.release(name, body), fence);
-                    }
-                }),
-                refused -> calls.fail(request, refused));
+        Optional<FencingToken> fence = acquire || release
+                ? RouteSupport.fence(request).filter(given -> given.lock().equals(name))
+                : Optional.empty();
+        scopes.enter(request, KeyspacePath.of(request.path()), acquire && fence.isPresent(), scope -> {
+            requireFormat(start, scope);
+            if (!acquire && !release) {
+                read(request, scope, name);
+            } else if (query.has("owner")) {
+                release(request, scope, new KvCommand.Unlock(name, query.text("owner")), fence);
+            } else {
+                bodies.read(
+                        request,
+                        BODY_BYTES_MAX,
+                        body -> calls.guarded(request, () -> {
+                            if (acquire) {
+                                acquire(request, scope, LockJson.acquire(name, body), fence);
+                            } else {
+                                release(request, scope, LockJson.release(name, body), fence);
+                            }
+                        }),
+                        refused -> calls.fail(request, refused));
+            }
+        });
     }
 
-    private void release(HttpServerRequest request, int shard, KvCommand.Unlock unlock, Optional<FencingToken> fence) {
+    /** Refuses the locks of a keyspace while a store of 0.7.0, which could not renew or fence them, may serve. */
+    static void requireFormat(StoreStart start, KeyScope scope) {
+        if (!scope.keyspace().isKeyTable()) {
+            start.requireFormat(DataDirectory.FORMAT_5, "a lock in a keyspace");
+        }
+    }
+
+    private void read(HttpServerRequest request, KeyScope scope, String name) {
+        if (!scope.keyspace().isKeyTable()) {
+            inKeyspaces.read(request, scope, name);
+            return;
+        }
+        int shard = ShardHash.shardOf(name, scope.shards());
+        LeaderReads.Query holder =
+                replica -> replica.kv().lockHolder(name, replica.nowMs()).map(held -> LockJson.holder(name, held, shard));
+        reads.read(request, name, shard, holder, NOT_HELD);
+    }
+
+    private void acquire(
+            HttpServerRequest request, KeyScope scope, LockJson.Acquisition acquisition, Optional<FencingToken> fence) {
+        if (scope.keyspace().isKeyTable()) {
+            int shard = ShardHash.shardOf(acquisition.lock().name(), scope.shards());
+            new Acquiring(request, shard, acquisition, fence).attempt();
+        } else {
+            inKeyspaces.acquire(request, scope, acquisition, fence);
+        }
+    }
+
+    private void release(
+            HttpServerRequest request, KeyScope scope, KvCommand.Unlock unlock, Optional<FencingToken> fence) {
+        if (!scope.keyspace().isKeyTable()) {
+            inKeyspaces.release(request, scope, unlock, fence);
+            return;
+        }
+        int shard = ShardHash.shardOf(unlock.name(), scope.shards());
         commands.submit(shard, new CommandCall(unlock, Optional.empty(), fence), outcome -> {
             switch (outcome) {
                 case Outcome.Applied(KvResult.Deleted deleted) -> calls.empty(request, 204, shard, deleted.revision());
-                case Outcome.Applied(KvResult.NotFound notFound) ->
-                    calls.fail(request, shard, new ApiException(ErrorCode.NOT_FOUND, NOT_HELD));
+                case Outcome.Applied(KvResult.NotFound notFound) -> calls.fail(request, shard, notHeld());
                 case Outcome.Applied(KvResult.LockRefused refused) -> locked(request, shard, refused);
                 case Outcome.Applied(KvResult.Rejected(ErrorCode code, String detail)) ->
                     calls.fail(request, shard, new ApiException(code, detail));
@@ -136,16 +178,25 @@ public class LockRoute {
         });
     }
 
+    static ApiException notHeld() {
+        return new ApiException(ErrorCode.NOT_FOUND, NOT_HELD);
+    }
+
     private void locked(HttpServerRequest request, int shard, KvResult.LockRefused refused) {
+        locked(calls, request, shard, new LockHolder(refused.owner(), refused.token(), refused.leftMs()));
+    }
+
+    /** Responds {@code locked}. A holder without a token is a waiter whose turn comes first. */
+    static void locked(RouteSupport calls, HttpServerRequest request, int shard, LockHolder holder) {
+        String detail = holder.token() == 0
+                ? "the lock goes to '" + holder.owner() + "', who has waited longer"
+                : "the lock is held by '" + holder.owner() + "' for at most " + (holder.leftMs() + 999) / 1_000
+                        + " s more";
         calls.fail(
                 request,
                 shard,
-                new ApiException(
-                        ErrorCode.LOCKED,
-                        "the lock is held by '" + refused.owner() + "' for at most " + (refused.leftMs() + 999) / 1_000
-                                + " s more",
-                        Math.max(1, refused.leftMs())),
-                LockJson.holder(new LockHolder(refused.owner(), refused.token(), refused.leftMs())));
+                new ApiException(ErrorCode.LOCKED, detail, Math.max(1, holder.leftMs())),
+                LockJson.holder(holder));
     }
 
     /** A request to acquire a lock, with its retries. Confined to its event loop. */
@@ -210,7 +261,9 @@ public class LockRoute {
                     if (leftMs() <= 0) {
                         finish(() -> locked(request, shard, refused));
                     } else {
-                        retryAfter(refused.leftMs() + AFTER_EXPIRY_MS);
+                        // The release by a client of etcd's API is no event of this lock.
+                        retryAfter(
+                                LockKeys.isEtcdOwner(refused.owner()) ? RETRY_MS : refused.leftMs() + AFTER_EXPIRY_MS);
                     }
                 }
                 case Outcome.Applied(KvResult.Rejected(ErrorCode code, String detail)) ->

@@ -11,54 +11,46 @@ import jakarta.inject.Singleton;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 
-import dev.ashlar.access.call.CallPath;
 import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.api.RouteSupport;
+import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.forward.command.CommandCall;
+import dev.ashlar.store.http.KeyScope;
+import dev.ashlar.store.http.KeyScopes;
 import dev.ashlar.store.kv.command.HeldLock;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
-import dev.ashlar.store.membership.ClusterMap;
 
-/** {@code GET /v1/locks}: lists the currently held locks of all shards, sorted by name. */
+/** {@code GET /v1/locks}: lists the currently held locks of all shards, or of a keyspace, sorted by name. */
 @Singleton
 public class LocksRoute {
-    private static final CallPath PATH = CallPath.of(HttpCall.LIST_LOCKS);
-
-    private final ClusterMap map;
+    private final KeyScopes scopes;
+    private final StoreStart start;
     private final Commands commands;
     private final RouteSupport calls;
 
     @Inject
-    LocksRoute(ClusterMap map, Commands commands, RouteSupport calls) {
-        this.map = map;
+    LocksRoute(KeyScopes scopes, StoreStart start, Commands commands, RouteSupport calls) {
+        this.scopes = scopes;
+        this.start = start;
         this.commands = commands;
         this.calls = calls;
     }
 
     void register(@Observes Router router) {
-        router.route(PATH.route()).order(RouteSupport.ORDER).handler(routing -> {
-            HttpServerRequest request = routing.request();
-            if (request.path().equals(PATH.template())) {
-                calls.guarded(request, () -> handle(request));
-            } else {
-                // With a trailing slash, "/v1/locks/" names a single lock and is not a listing. Pass the request on to
-                // the route for single locks, which refuses the empty name.
-                routing.next();
-            }
-        });
+        scopes.on(router, HttpCall.LIST_LOCKS, (routing, scope) -> handle(routing.request(), scope));
     }
 
-    private void handle(HttpServerRequest request) {
-        RouteSupport.checkMethod(request, PATH, PATH.template());
+    private void handle(HttpServerRequest request, KeyScope scope) {
+        LockRoute.requireFormat(start, scope);
         QueryString query = QueryString.parse(request.query(), Set.of("prefix", "limit"));
         int max = query.number("limit", 1, Limits.LOCKS_LISTED_MAX, Limits.LOCKS_LISTED_MAX);
         KvCommand.FindLocks find = new KvCommand.FindLocks(query.text("prefix"), max);
         commands.submitToAll(
-                calls.shards(map),
-                CommandCall.of(find),
+                scope.shards(),
+                CommandCall.of(find).in(scope.keyspace()),
                 outcomes -> calls.guarded(request, () -> {
                     List<HeldLock> locks = new ArrayList<>();
                     boolean more = false;

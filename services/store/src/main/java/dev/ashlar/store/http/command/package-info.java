@@ -9,6 +9,8 @@
  *       is retried only with an idempotency key.
  *   <li>A transaction is atomic, and a batch is not. {@link dev.ashlar.store.http.command.BatchPipe} bounds the memory
  *       that a batch uses, however many items it has.
+ *   <li>A lock in a keyspace is no command: {@link dev.ashlar.store.http.command.KeyspaceLocks} builds it from calls of
+ *       etcd's API.
  * </ol>
  */
 package dev.ashlar.store.http.command;

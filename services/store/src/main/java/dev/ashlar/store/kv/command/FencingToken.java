@@ -9,8 +9,10 @@ import dev.ashlar.store.kv.row.Keys;
  * is applied, in the same log that decides who holds the lock, so nothing can come between the check and the write.
  *
  * @param token revision at which the lock was acquired
+ * @param lease in a keyspace, the lease of the lock from {@code Ashlar-Lease}; 0 for any. It tells holds apart whose
+ *     tokens are equal, since a keyspace that was deleted and created again repeats its revisions
  */
-public record FencingToken(String lock, long token) {
+public record FencingToken(String lock, long token, long lease) {
     private static final int DIGITS_MAX = 18;
 
     public FencingToken {
@@ -18,6 +20,28 @@ public record FencingToken(String lock, long token) {
         if (token < 1) {
             throw new ApiException(ErrorCode.INVALID_ARGUMENT, "a fencing token is at least 1, not " + token);
         }
+    }
+
+    public FencingToken(String lock, long token) {
+        this(lock, token, 0);
+    }
+
+    /** Whether this is the fence of a hold in a keyspace, given the create revision and the lease of its key. */
+    public boolean isOf(long createRevision, long keyLease) {
+        return createRevision == token && keyLease != 0 && (lease == 0 || lease == keyLease);
+    }
+
+    /**
+     * The error for a write whose hold has ended.
+     *
+     * @param current token of the present holder; 0 when the lock is free
+     */
+    public ApiException refusal(long current) {
+        String holder = current == token ? "under another lease" : "under token " + current;
+        return new ApiException(
+                ErrorCode.FENCED,
+                "the lock that token " + token + " belongs to is held " + (current == 0 ? "by nobody" : holder)
+                        + " now, nothing was changed");
     }
 
     /** Parses the header. The name may contain {@code =}: the token follows the last one. */

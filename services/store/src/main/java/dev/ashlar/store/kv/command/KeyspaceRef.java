@@ -36,21 +36,20 @@ public record KeyspaceRef(int number, boolean hasToken) {
     }
 
     /** Throws {@code invalid_argument} for a command that needs the key table. */
-    public void check(KvCommand command, Optional<FencingToken> fence) {
-        if (isKeyTable()) {
-            return;
-        }
-        if (fence.isPresent()) {
-            throw noLocks();
-        }
-        switch (command) {
-            case KvCommand.Put _,
-                    KvCommand.Renew _,
-                    KvCommand.Txn _,
-                    KvCommand.Delete _,
-                    KvCommand.DeleteRange _,
-                    KvCommand.DeleteKeys _ -> {}
-            default -> throw noLocks();
+    public void check(KvCommand command) {
+        boolean isServed =
+                switch (command) {
+                    case KvCommand.Put _,
+                            KvCommand.Renew _,
+                            KvCommand.Txn _,
+                            KvCommand.Delete _,
+                            KvCommand.DeleteRange _,
+                            KvCommand.DeleteKeys _,
+                            KvCommand.FindLocks _ -> true;
+                    default -> isKeyTable();
+                };
+        if (!isServed) {
+            throw new ApiException(ErrorCode.INVALID_ARGUMENT, "a keyspace has no such command. Nothing was changed");
         }
     }
 
@@ -62,7 +61,9 @@ public record KeyspaceRef(int number, boolean hasToken) {
         if (isKeyTable()) {
             return KvEnvelope.FORMAT_FIRST;
         }
-        return fence.isPresent() || hasTtl(command) ? DataDirectory.FORMAT_5 : KeyTableStatus.FORMAT;
+        return fence.isPresent() || hasTtl(command) || command instanceof KvCommand.FindLocks
+                ? DataDirectory.FORMAT_5
+                : KeyTableStatus.FORMAT;
     }
 
     private static boolean hasTtl(KvCommand command) {
@@ -74,14 +75,6 @@ public record KeyspaceRef(int number, boolean hasToken) {
                         .anyMatch(step -> step instanceof TxnOp.Put(KvCommand.Put put) && put.ttlMs() != 0);
             default -> false;
         };
-    }
-
-    /** The refusal of locks and fences. */
-    public static ApiException noLocks() {
-        return new ApiException(
-                ErrorCode.INVALID_ARGUMENT,
-                "locks and fencing tokens of the HTTP API belong to no keyspace. Nothing was changed; leave the keyspace"
-                        + " out, or elect a holder by a create-only put with a lease");
     }
 
     /** Throws {@code forbidden} when only etcd's users may use the keyspace. */

@@ -13,8 +13,9 @@ import dev.ashlar.store.kv.row.KeyTableStatus;
 
 /**
  * Encoding of commands in the log:
- * {@code format, flags, varint stamp, [idempotency key, hash], [lock, token], [keyspace], type, body}. Every command has
- * exactly one encoding. Decoding is strict and never throws: unknown bytes give an empty result, the same on every replica.
+ * {@code format, flags, varint stamp, [idempotency key, hash], [lock, token], [keyspace, [lease]], type, body}. Only a
+ * fence in a keyspace has a lease. Every command has exactly one encoding.
+ * Decoding is strict and never throws: unknown bytes give an empty result, the same on every replica.
  */
 public final class KvCommandCodec {
     private static final int FLAG_IDEMPOTENT = 1;
@@ -71,6 +72,7 @@ public final class KvCommandCodec {
         }
         if (!keyspace.isKeyTable()) {
             out.varint(keyspace.number());
+            envelope.fence().ifPresent(fence -> out.fixed64(fence.lease()));
         }
         body(out, envelope.command());
         return out.toBytes();
@@ -101,12 +103,14 @@ public final class KvCommandCodec {
         long token = fenced ? in.varint() : 0;
         boolean inKeyspace = (flags & FLAG_KEYSPACE) != 0 && format >= KeyTableStatus.FORMAT;
         long number = inKeyspace ? in.varint() : 0;
+        long lease = inKeyspace && fenced ? in.fixed64() : 0;
         int known = FLAG_IDEMPOTENT | FLAG_FENCED | (inKeyspace ? FLAG_KEYSPACE | FLAG_TOKEN : 0);
         if (in.bad() || (flags & ~known) != 0 || number < 0 || number > Integer.MAX_VALUE) {
             return Optional.empty();
         }
         try {
-            Optional<FencingToken> fence = fenced ? Optional.of(new FencingToken(lock, token)) : Optional.empty();
+            Optional<FencingToken> fence =
+                    fenced ? Optional.of(new FencingToken(lock, token, lease)) : Optional.empty();
             KeyspaceRef keyspace =
                     inKeyspace ? new KeyspaceRef((int) number, (flags & FLAG_TOKEN) != 0) : KeyspaceRef.KEY_TABLE;
             Optional<KvCommand> command = command(in);
@@ -133,6 +137,9 @@ public final class KvCommandCodec {
             in.varint();
         }
         int scope = (flags & FLAG_KEYSPACE) != 0 ? (int) in.varint() : KeyspaceRef.KEY_TABLE.tenant();
+        if ((flags & FLAG_KEYSPACE) != 0 && (flags & FLAG_FENCED) != 0) {
+            in.fixed64(); // lease
+        }
         long operations =
                 switch (in.one()) {
                     case TYPE_PUT, TYPE_DELETE, TYPE_RENEW, TYPE_EXPIRE, TYPE_LOCK, TYPE_UNLOCK, TYPE_EXPIRE_LOCK -> 1;
@@ -347,7 +354,8 @@ public final class KvCommandCodec {
                         .orElse(0)
                 + (envelope.keyspace().isKeyTable()
                         ? 0
-                        : ByteWriter.varintBytes(envelope.keyspace().number()))
+                        : ByteWriter.varintBytes(envelope.keyspace().number())
+                                + (envelope.fence().isPresent() ? Long.BYTES : 0))
                 + expectedBytes(envelope.command());
     }
 

@@ -39,7 +39,7 @@ public record KvEnvelope(
         if (stampMs < 0) {
             throw new IllegalArgumentException("a stamp is not negative: " + stampMs);
         }
-        keyspace.check(command, fence);
+        keyspace.check(command);
         format = Math.max(format, keyspace.formatOf(command, fence));
     }
 

@@ -6,6 +6,7 @@ import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.proto.KeyTableRow;
+import dev.ashlar.mvcc.Keyspaces;
 
 /**
  * What readers can see of a shard's key table without a read.
@@ -73,6 +74,11 @@ public record KeyTableStatus(Optional<KeyTableRow> row, long nextCleaningMs, boo
     /** The oldest data format that describes the shard's rows: the newest one of a command that it has applied. */
     public int dataFormat() {
         return isComplete() ? Math.max(FORMAT, row.orElseThrow().getFormat()) : FORMAT - 1;
+    }
+
+    /** Whether the table is the keyspace {@code default}, as in a cluster with one shard. */
+    public boolean isDefault() {
+        return row.isPresent() && row.get().getKeyspace() == Keyspaces.DEFAULT;
     }
 
     /** Whether all keys are in the table. */

@@ -67,6 +67,12 @@ final class TokenWalk {
             "GET    /v1/keyspaces/default/watch?prefix=app/&no=1   401 403 +   +   +",
             "POST   /v1/keyspaces/default/txn                      401 +   +   +   +",
             "POST   /v1/keyspaces/default/batch                    401 +   +   +   +",
+            "GET    /v1/keyspaces/default/locks                    401 403 403 403 +",
+            "GET    /v1/keyspaces/default/locks?prefix=app/        401 403 +   +   +",
+            "GET    /v1/keyspaces/default/locks/app/l              401 403 +   +   +",
+            "POST   /v1/keyspaces/default/locks/app/l              401 403 403 +   +",
+            "DELETE /v1/keyspaces/default/locks/app/l              401 403 403 +   +",
+            "POST   /v1/keyspaces/default/locks/other/../app/l     401 +   403 403 +",
             // A shared default refuses leases for every token. KeyspaceTokensTest has the rights in other keyspaces.
             "POST   /v1/keyspaces/default/leases                   401 +   +   +   +",
             "GET    /v1/keyspaces/default/leases/1                 401 +   +   +   +",

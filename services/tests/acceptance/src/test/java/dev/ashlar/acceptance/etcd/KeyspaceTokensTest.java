@@ -102,6 +102,7 @@ class KeyspaceTokensTest {
             aCallerWithoutATokenLearnsNoKeyspace(store);
             leasesFollowTheRightsOnKeys(store);
             leasesNeedTheSameRightsOverHttp(store);
+            aLockNeedsAGrantForItsName(store);
             aWrongTokenShutsOutNoOtherClient(store);
         }
     }
@@ -238,6 +239,29 @@ class KeyspaceTokensTest {
             String[] cells = row.split(" +", -1);
             KeyspaceHttp http = new KeyspaceHttp(store, "team-a", tokens.get(cells[0]));
             assertThat(http.send(cells[1], cells[2], cells[1].startsWith("P") ? "{}" : ""))
+                    .as(row)
+                    .startsWith(cells[3]);
+        }
+    }
+
+    private void aLockNeedsAGrantForItsName(ServerProcess store) {
+        for (String row : List.of(
+                "app      POST   /locks/app/job             200",
+                "app      POST   /locks/app/job             200",
+                "app      GET    /locks/app/job             200",
+                "app      GET    /locks?prefix=app/         200",
+                "app      GET    /locks                     403",
+                "app      POST   /locks/shop/job            403",
+                "app      POST   /locks/shop/../app/job     403",
+                "stranger POST   /locks/app/job             403",
+                "reader   GET    /locks/app/job             403",
+                "writer   POST   /locks/shop/job            200",
+                "reader   GET    /locks/shop/job            200",
+                "reader   DELETE /locks/shop/job?owner=me   403",
+                "app      DELETE /locks/app/job?owner=me    204")) {
+            String[] cells = row.split(" +", -1);
+            KeyspaceHttp http = new KeyspaceHttp(store, "team-a", tokens.get(cells[0]));
+            assertThat(http.send(cells[1], cells[2], cells[1].equals("POST") ? "{\"owner\":\"me\",\"ttl\":\"1h\"}" : ""))
                     .as(row)
                     .startsWith(cells[3]);
         }
