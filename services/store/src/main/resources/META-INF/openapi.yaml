@@ -740,6 +740,7 @@ paths:
         - {name: end_leases, in: query, description: 'Ends the leases of clients that came early, and deletes their keys. Otherwise a lease refuses the restore', schema: {$ref: '#/components/schemas/Flag'}}
         - {name: missing, in: query, description: Creates up to 64 missing keys in a keyspace that is in use, schema: {$ref: '#/components/schemas/Flag'}}
         - {name: count, in: query, description: 'Only counts a page of keys, also in a closed keyspace. The page begins after the key of the first row', schema: {$ref: '#/components/schemas/Flag'}}
+        - {name: ttls, in: query, description: 'Refuses the request unless the cluster restores the ttls of rows', schema: {$ref: '#/components/schemas/Flag'}}
         - {name: number, in: query, description: 'The number of the keyspace; a keyspace with another number counts as missing', schema: {type: integer, minimum: 0, maximum: 2147483647}}
       requestBody:
         required: false

@@ -1,7 +1,9 @@
 package dev.ashlar.coordinator.control;
 
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -32,6 +34,9 @@ import dev.ashlar.coordinator.state.StoreRecord;
 public final class AdminCommands {
 
     private static final String BY_SCALE_IN = "its StatefulSet was scaled down";
+
+    private static final long FINALIZE_POLL_MS = 100;
+    private static final int FINALIZE_POLLS_MAX = 30;
 
     private final Control control;
     private final LongSupplier wallMs;
@@ -121,7 +126,28 @@ public final class AdminCommands {
         FinalizeChecks.requireSpace(state, seen.observed());
         return control.commit(new ClusterCommand.Finalize(format, wallMs.getAsLong()))
                 .thenCompose(done -> recordFinalize(format, actor))
+                .thenCompose(done -> awaitHeartbeats(OptionalLong.empty(), FINALIZE_POLLS_MAX))
                 .thenApply(done -> new AdminAnswer("cluster", "data format " + format, true));
+    }
+
+    /**
+     * Completes when each running store has sent another heartbeat, whose response has the new data format. A store
+     * refuses new calls until then. Never fails, and gives up on a silent store.
+     */
+    private CompletableFuture<Void> awaitHeartbeats(OptionalLong sinceMs, int polls) {
+        return CompletableFuture.supplyAsync(
+                        control::seen, CompletableFuture.delayedExecutor(FINALIZE_POLL_MS, TimeUnit.MILLISECONDS))
+                .thenCompose(seen -> {
+                    long afterMs = sinceMs.orElse(seen.nowMs());
+                    boolean haveHeard = seen.state().presentStores().stream()
+                            .filter(store -> store.presence() == Presence.UP)
+                            .flatMap(store -> seen.observed().store(store.id()).stream())
+                            .allMatch(store -> store.lastMs() > afterMs);
+                    return haveHeard || polls == 0
+                            ? CompletableFuture.<Void>completedFuture(null)
+                            : awaitHeartbeats(OptionalLong.of(afterMs), polls - 1);
+                })
+                .exceptionally(notLeading -> null);
     }
 
     /** Never fails: the cluster is finalized whether or not the journal says by whom. */

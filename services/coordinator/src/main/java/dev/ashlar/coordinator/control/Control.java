@@ -425,7 +425,8 @@ public final class Control {
                     Seeding seeding = seeding(leading, observed, nowMs);
                     boolean mayPlace =
                             InitialPlacement.decide(state, observed, nowMs, 0).isPresent()
-                                    && !isPlacementDelayed(state);
+                                    && !isPlacementDelayed(state)
+                                    && firstFormat(state).isEmpty(); // A seed must fit the cluster's data format.
                     return seeding.state(state, mayPlace);
                 })
                 .orElse(SeedState.UNKNOWN);

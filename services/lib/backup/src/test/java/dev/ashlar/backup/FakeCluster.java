@@ -239,14 +239,20 @@ public final class FakeCluster implements AutoCloseable {
         return 201;
     }
 
-    private Response keyspace(String[] path, String query, byte[] sent) {
+    private Response keyspace(String[] path, String query, byte[] sent) throws IOException {
         String name = path[3];
         if (path.length == 4) {
             writes.add(name + ": create " + query);
             return new Response(200, "{}");
         }
+        if (path[4].equals("batch")) {
+            return batch(sent);
+        }
         if (path[4].equals("kv")) {
             return page("");
+        }
+        if (query.contains("ttls=true") && format < 5) {
+            return problem(409, "conflict", "finish the upgrade with `ashlar finalize`");
         }
         if (query.contains("count=true")) {
             return count(name, sent.length == 0);
@@ -283,7 +289,7 @@ public final class FakeCluster implements AutoCloseable {
             rows.add(List.of("key", "auth", "lease", "revision").get((row[0] >> 3) - 1));
         }
         if (name.equals("default") && rows.toString().endsWith("revision")) {
-            format = 4;
+            format = Math.max(format, 4);
         }
         return written(rows.toString());
     }

@@ -33,6 +33,14 @@ public final class KeyspaceReset {
         new TtlTable(table, rows).setExpiry(key, expiresAtMs);
     }
 
+    /** Moves the expiry of a key by some time. The caller has deleted the key's row of {@link RowKeys#TTL}. */
+    public void moveExpiry(byte[] ttlRow, long byMs) throws IOException {
+        ByteString key = RowKeys.keyAfterNumber(ttlRow);
+        long expiresAtMs = Math.max(1, RowKeys.expiresAtMs(ttlRow) + byMs);
+        new TtlTable(table, rows).move(key, 0, expiresAtMs);
+        setExpiry(key, expiresAtMs);
+    }
+
     /**
      * Deletes the next replaced versions and deletions, and frees their quota. Also forgets the positions of a cleaning
      * and of a copy from etcd, which may name deleted keys.

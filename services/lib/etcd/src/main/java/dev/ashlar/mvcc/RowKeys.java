@@ -48,7 +48,7 @@ public final class RowKeys {
     static final byte LEASE = 'l';
     static final byte ATTACHED = 'a';
     static final byte EXPIRY = 'x';
-    static final byte TTL = 't';
+    public static final byte TTL = 't';
     static final byte USERS = 'u';
     static final byte MARKS = 'm';
 

@@ -63,7 +63,7 @@ final class TtlTable {
         return found;
     }
 
-    static KeyExpiry expiry(byte[] row) {
+    private static KeyExpiry expiry(byte[] row) {
         return KeyExpiry.newBuilder()
                 .setKey(RowKeys.keyAfterNumber(row))
                 .setExpiresAtMs(RowKeys.expiresAtMs(row))

@@ -170,6 +170,10 @@ public final class ShardExport {
                     }
                 } else if (item.isPresent()) {
                     section.addShared(backupItem(item.get(), 0), row.toByteArray());
+                } else if (saved.expiresAtMs() != 0) {
+                    if (saved.expiresAtMs() > view.timeMs()) {
+                        section.add(BackupItem.ofKeyspace(row.toByteArray(), saved.expiresAtMs() - view.timeMs()));
+                    }
                 } else if (row.hasRevision() && view.isHttpOnly(keyspace)) {
                     section.add(BackupItem.ofKeyspace(EtcdRow.httpOnlyEnd(row.getRevision())));
                 } else {

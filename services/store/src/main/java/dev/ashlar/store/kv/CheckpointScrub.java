@@ -150,8 +150,10 @@ public final class CheckpointScrub {
 
     /** Deletes each row of a kind. The direction keeps the scan from meeting the replacements of that kind. */
     void replaceRows(byte kind, boolean isBackward, Replacement replacement) throws IOException {
-        byte[] low = {kind};
-        byte[] high = {(byte) (kind + 1)};
+        replaceRows(new byte[] {kind}, new byte[] {(byte) (kind + 1)}, isBackward, replacement);
+    }
+
+    void replaceRows(byte[] low, byte[] high, boolean isBackward, Replacement replacement) throws IOException {
         Optional<byte[]> next = Optional.of(isBackward ? high : low);
         while (next.isPresent()) {
             check.run();
@@ -160,7 +162,7 @@ public final class CheckpointScrub {
                 List<Map.Entry<byte[], byte[]>> found = new ArrayList<>();
                 // Only an expiry's value is needed. A row of the history can have 49 MiB.
                 Table.Visitor collect = (row, value) ->
-                        found.add(Map.entry(row, kind == Rows.EXPIRY ? value : row)) && found.size() < STEP_ROWS;
+                        found.add(Map.entry(row, row[0] == Rows.EXPIRY ? value : row)) && found.size() < STEP_ROWS;
                 if (isBackward) {
                     rows.scanBackward(low, from, collect);
                 } else {

@@ -15,6 +15,7 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.backup.ShardManifest;
 import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.etcd.proto.KeyValue;
+import dev.ashlar.etcd.proto.KeyVersion;
 import dev.ashlar.etcd.proto.KeyspaceList;
 import dev.ashlar.etcd.proto.SavedRow;
 import dev.ashlar.mvcc.EtcdError;
@@ -201,8 +202,9 @@ public final class KvView implements AutoCloseable {
      * @param isCopyOfExpiringKey whether {@code /v1/kv} has the key with a ttl. A backup leaves such a row out, since it
      *     would outlive the key if that expired during the restore. A key that is too large to be an item keeps its row,
      *     and loses its ttl
+     * @param expiresAtMs the end of the ttl of a key outside the key table; otherwise 0
      */
-    public record Saved(SavedRow row, Optional<Item> item, boolean isCopyOfExpiringKey) {}
+    public record Saved(SavedRow row, Optional<Item> item, boolean isCopyOfExpiringKey, long expiresAtMs) {}
 
     /**
      * Returns the next rows that a backup has of a keyspace, about a mebibyte of them.
@@ -229,18 +231,22 @@ public final class KvView implements AutoCloseable {
     private Saved read(UnreadRow unread, Optional<TableSource> table, boolean hasCopies) throws IOException {
         SavedRow row = unread.content().read();
         KeyValue kv = row.getKey().getKv();
+        long expiresAtMs = table.isPresent() || hasCopies
+                ? 0
+                : unread.version().map(KeyVersion::getExpiresAtMs).orElse(0L);
         if (!row.hasKey() || kv.getValue().size() > Limits.VALUE_BYTES_MAX) {
-            return new Saved(row, Optional.empty(), false);
+            return new Saved(row, Optional.empty(), false, expiresAtMs);
         }
         byte[] name = kv.getKey().toByteArray();
         if (table.isEmpty()) {
             return new Saved(
                     row,
                     Optional.empty(),
-                    hasCopies && keys().get(name).filter(KvView::hasTtl).isPresent());
+                    hasCopies && keys().get(name).filter(KvView::hasTtl).isPresent(),
+                    expiresAtMs);
         }
         StoredKey key = table.get().stored(name, unread.version().orElseThrow(), kv.getValue()::toByteArray);
-        return new Saved(row, item(key), hasTtl(key));
+        return new Saved(row, item(key), hasTtl(key), 0);
     }
 
     private static boolean hasTtl(StoredKey key) {

@@ -10,6 +10,7 @@ import dev.ashlar.common.backup.BackupException;
 import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.mvcc.KeyspaceReset;
 import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.mvcc.RowKeys;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.row.Keys;
 import dev.ashlar.store.kv.row.Rows;
@@ -17,7 +18,7 @@ import dev.ashlar.store.kv.row.ShardCounters;
 
 /**
  * Turns a shard of a checkpoint into the first state of a new cluster, as a logical restore would leave it just before
- * it opens the keys (ADR 011). It writes only rows of data format 4, before any log exists, and in bounded steps.
+ * it opens the keys (ADR 011). It keeps the data format of the rows, and writes before any log exists, in bounded steps.
  */
 public final class SeedReset {
     /**
@@ -51,7 +52,7 @@ public final class SeedReset {
      */
     public void run(String restoreId, long nowMs, long revision, Optional<String> mark) throws IOException {
         List<Integer> numbers = scrub.deletePast();
-        moveExpiries(nowMs - state.reader().timeMs());
+        moveExpiries(numbers, nowMs - state.reader().timeMs());
         state.edit(rows -> {
             ShardCounters counters = new ShardCounters();
             counters.revision = revision;
@@ -78,12 +79,20 @@ public final class SeedReset {
     }
 
     /** Keeps the remaining ttls, although the shard's clock is set. A saved clock that was ahead goes back. */
-    private void moveExpiries(long byMs) throws IOException {
+    private void moveExpiries(List<Integer> numbers, long byMs) throws IOException {
         scrub.replaceRows(Rows.EXPIRY, byMs > 0, (rows, row, value) -> {
             long expiresAtMs = Math.max(1, Rows.expiresAtMs(row) + byMs);
             byte[] name = Keys.bytes(Rows.expiryKey(row));
             rows.put(Rows.expiry(expiresAtMs, name), value);
             new KeyspaceReset(rows, keyTable.getKeyspace()).setExpiry(ByteString.copyFrom(name), expiresAtMs);
         });
+        for (int number : numbers) {
+            RowKeys layout = new RowKeys(number);
+            scrub.replaceRows(
+                    layout.from(RowKeys.TTL, ByteString.EMPTY),
+                    layout.end(RowKeys.TTL),
+                    byMs > 0,
+                    (rows, row, _) -> new KeyspaceReset(rows, number).moveExpiry(row, byMs));
+        }
     }
 }

@@ -35,6 +35,11 @@ final class MissingKeys {
 
     /** @throws ApiException unless a client could have written all rows */
     MissingKeys(List<SavedRow> rows) {
+        if (rows.stream().anyMatch(row -> row.getKey().getTtlMs() != 0)) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "with 'missing', a row cannot have a ttl. Nothing was changed; put the key with its ttl");
+        }
         puts = rows.stream()
                 .map(row -> row.getKey().getKv())
                 .map(saved -> PutRequest.newBuilder()

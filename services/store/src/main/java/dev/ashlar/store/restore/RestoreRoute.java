@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.Set;
+
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -23,6 +24,7 @@ import dev.ashlar.access.audit.Actor;
 import dev.ashlar.access.audit.LogLine;
 import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.common.backup.KeyOutcome;
+import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
@@ -35,6 +37,7 @@ import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.store.api.Bodies;
 import dev.ashlar.store.api.JsonText;
 import dev.ashlar.store.api.RouteSupport;
+import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.audit.Author;
 import dev.ashlar.store.audit.ChangeAudit;
 import dev.ashlar.store.etcd.adapter.EtcdBackends;
@@ -44,6 +47,7 @@ import dev.ashlar.store.etcd.adapter.Problems;
 import dev.ashlar.store.etcd.admin.KeyspaceAudit;
 import dev.ashlar.store.etcd.admin.ParsedBodies;
 import dev.ashlar.store.etcd.local.Permissions;
+import dev.ashlar.store.keyspace.KeyspaceSubmission;
 
 /**
  * {@code POST /v1/keyspaces/{name}/rows?backup=}: restores rows of a backup. Each row follows its length in 4 bytes,
@@ -64,6 +68,7 @@ class RestoreRoute {
     private final KeyspaceAudit audit;
     private final ChangeAudit changes;
     private final Permissions permissions;
+    private final StoreStart start;
 
     @Inject
     RestoreRoute(
@@ -73,7 +78,9 @@ class RestoreRoute {
             RouteSupport calls,
             KeyspaceAudit audit,
             ChangeAudit changes,
-            Permissions permissions) {
+            Permissions permissions,
+            StoreStart start) {
+        this.start = start;
         this.bodies = bodies;
         this.backends = backends;
         this.leader = leader;
@@ -89,12 +96,13 @@ class RestoreRoute {
 
     private void handle(HttpServerRequest request, String keyspace) {
         QueryString query = QueryString.parse(
-                request.query(), Set.of("backup", "check", "end_leases", "missing", "count", "number"));
+                request.query(), Set.of("backup", "check", "end_leases", "missing", "count", "number", "ttls"));
         String backup = query.text("backup");
         boolean onlyCheck = query.flag("check");
         boolean endsLeases = query.flag("end_leases");
         boolean onlyMissing = query.flag("missing");
         boolean counts = query.flag("count");
+        boolean needsTtls = query.flag("ttls");
         int wanted = query.number("number", 0, Integer.MAX_VALUE, ANY_NUMBER);
         if ((onlyMissing && endsLeases) || (counts && (onlyMissing || onlyCheck || endsLeases))) {
             throw new ApiException(
@@ -114,6 +122,9 @@ class RestoreRoute {
                 EtcdRoute.BYTES_MAX,
                 body -> calls.guarded(request, () -> {
                     Restoration rows = rows(request, body, backup);
+                    if (needsTtls || KeyspaceSubmission.hasTtls(rows)) {
+                        start.requireFormat(DataDirectory.FORMAT_5, "a ttl in a keyspace");
+                    }
                     if (onlyMissing) {
                         create(request, keyspace, wanted, new MissingKeys(rows.getRowsList()), onlyCheck, author);
                         return;

@@ -167,7 +167,8 @@ public class SeedRoute {
         try {
             membership.reportSeed();
             SeedStaging staging = new SeedStaging(seed, map.shards(), freeBytesMin);
-            SeedStaging.Staged staged = isEmpty ? staging.empty(body, mark) : staging.checkpoint(body, mark);
+            SeedStaging.Staged staged =
+                    isEmpty ? staging.empty(body, mark) : staging.checkpoint(body, mark, map::isBelowFormat);
             seed.commit();
             audit.event(
                     "restore_started",

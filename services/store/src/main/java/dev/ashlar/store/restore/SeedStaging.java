@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -15,6 +16,7 @@ import dev.ashlar.common.backup.BackupReader;
 import dev.ashlar.common.backup.CheckpointFile;
 import dev.ashlar.common.backup.EmptySeed;
 import dev.ashlar.common.backup.ShardManifest;
+import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.disk.PrivateFiles;
 import dev.ashlar.common.key.ShardHash;
 import dev.ashlar.mvcc.Keyspaces;
@@ -41,8 +43,9 @@ record SeedStaging(Seed seed, int shards, long freeBytesMin) {
      * Unpacks a checkpoint, compares each shard with its manifest, and resets it.
      *
      * @param mark the value of the key that records the restore
+     * @param isAboveCluster whether a data format is newer than that of the cluster
      */
-    Staged checkpoint(InputStream file, Optional<String> mark) throws IOException {
+    Staged checkpoint(InputStream file, Optional<String> mark, IntPredicate isAboveCluster) throws IOException {
         BackupHeader header = CheckpointFile.readHeader(file);
         if (header.shards() != shards) {
             throw new BackupException("it has " + header.shards() + " shards, and the cluster has " + shards);
@@ -52,6 +55,12 @@ record SeedStaging(Seed seed, int shards, long freeBytesMin) {
                 header,
                 (shard, in) -> SnapshotStream.read(
                         in, PrivateFiles.ofProcess().createDirectories(seed.shard(shard)), freeBytesMin));
+        int format =
+                manifests.stream().mapToInt(ShardManifest::dataFormat).max().orElseThrow();
+        if (format >= DataDirectory.FORMAT_5 && isAboveCluster.test(format)) {
+            throw new BackupException("it has data format " + format
+                    + ", which not all processes of the cluster read. Run this version on all of them");
+        }
         long nowMs = System.currentTimeMillis();
         long revision = BackupReader.revisionAfter(
                 manifests.stream().mapToLong(ShardManifest::revision).max().orElseThrow(), nowMs);

@@ -1,5 +1,7 @@
 package dev.ashlar.store.kv;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -15,7 +17,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.common.backup.BackupReader;
 import dev.ashlar.common.backup.ShardManifest;
+import dev.ashlar.etcd.proto.KeyExpiry;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.KeyspaceCreation;
 import dev.ashlar.etcd.proto.Migration;
 import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.mvcc.Keyspace;
@@ -24,14 +28,15 @@ import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.state.RocksResources;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.store.keyspace.RowCache;
+import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvCommandCodec;
 import dev.ashlar.store.kv.command.KvEnvelope;
 import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.kv.row.Item;
+import dev.ashlar.store.kv.row.StoredKey;
+import dev.ashlar.store.kv.row.TableSource;
 import dev.ashlar.store.legacy.Formats1To3;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 class SeedResetTest {
     private static final long SAVED_MS = 1_800_000_000_000L;
@@ -81,6 +86,36 @@ class SeedResetTest {
         assertThat(state.reader().dueExpiries(SAVED_MS + laterMs + 9_999, KEYS)).isEmpty();
         assertThat(state.reader().dueExpiries(SAVED_MS + laterMs + 20_000, 2 * KEYS))
                 .hasSize(KEYS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {86_400_000, 100, 0, -100, -86_400_000})
+    void theKeysOfAKeyspaceKeepTheirRemainingTtlsToo(long laterMs) throws IOException {
+        apply(KeyspaceSubmission.encode(KeyspaceCommand.newBuilder()
+                .setCreation(KeyspaceCreation.newBuilder().setName("team"))
+                .build()));
+        for (int i = 0; i < KEYS; i++) {
+            KvCommand put = new KvCommand.Put("key-" + i, new byte[1], "text/plain", Precondition.NONE, 10_000 + i);
+            apply(KvCommandCodec.encode(
+                    KvEnvelope.of(put, SAVED_MS, Optional.empty()).in(new KeyspaceRef(1, false))));
+        }
+
+        reset(SAVED_MS + laterMs, Optional.empty());
+
+        List<KeyExpiry> index =
+                state.reader().readKeyspace(1, keyspace -> keyspace.expiringKeys(0, Long.MAX_VALUE, 2 * KEYS));
+        assertThat(index).hasSize(KEYS);
+        for (int i = 0; i < KEYS; i++) {
+            byte[] name = ("key-" + i).getBytes(StandardCharsets.UTF_8);
+            StoredKey key = state.reader().readKeyspace(1, keyspace -> TableSource.ofKeyspace(keyspace.rows(), 1)
+                    .get(name)
+                    .orElseThrow());
+            assertThat(index.get(i).getKey().toByteArray()).isEqualTo(name);
+            assertThat(index.get(i).getExpiresAtMs())
+                    .isEqualTo(SAVED_MS + laterMs + 10_000 + i)
+                    .isEqualTo(key.meta().expiresAtMs());
+        }
+        assertThat(state.reader().keyTable().dataFormat()).isEqualTo(5);
     }
 
     @Test

@@ -34,6 +34,7 @@ public final class Contents implements Backup {
         private final String name;
         private final Optional<BackupItem> limits;
         private long keyRows;
+        private long expiringRows;
         private long rowBytes;
         private long revision;
         private boolean isHttpOnly = true;
@@ -62,7 +63,8 @@ public final class Contents implements Backup {
             return rowBytes > 0;
         }
 
-        private void count(EtcdRow row) throws IOException {
+        private void count(EtcdRow row, long ttlMs) throws IOException {
+            expiringRows += ttlMs == 0 ? 0 : 1;
             rowBytes += row.bytes().length;
             keyRows += row.isKey() ? 1 : 0;
             revision = row.isRevision() ? row.revision() : revision;
@@ -168,7 +170,7 @@ public final class Contents implements Backup {
         } else if (item.isOfKeyspace()) {
             keyspaces
                     .computeIfAbsent(keyspace, name -> new Keyspace(name, Optional.empty()))
-                    .count(new EtcdRow(item.value()));
+                    .count(new EtcdRow(item.value()), item.ttlMs());
         } else {
             isInterleaved |= keyspaces.containsKey(DEFAULT) && keyspaces.get(DEFAULT).keyRows > 0;
             keysWithoutTtl += item.ttlMs() == 0 ? 1 : 0;
@@ -227,7 +229,7 @@ public final class Contents implements Backup {
 
     /** Number of the keys without a ttl that a keyspace has after a restore into as many shards. */
     public long lastingKeys(String name) {
-        long saved = keyspace(name).map(Keyspace::keys).orElse(0L);
+        long saved = keyspace(name).map(each -> each.keys() - each.expiringRows).orElse(0L);
         return name.equals(DEFAULT) && header().shards() == 1 ? Math.max(saved, keysWithoutTtl) : saved;
     }
 

@@ -72,6 +72,11 @@ public final class EtcdRow {
         return new EtcdRow(encode(parsed().getKey().toBuilder().setContentType(type.equals(PLAIN_BYTES) ? "" : type)));
     }
 
+    /** The same key with a ttl, for a cluster with data format 5. Older stores would ignore the ttl. */
+    public EtcdRow withTtl(long ttlMs) throws IOException {
+        return new EtcdRow(encode(parsed().getKey().toBuilder().setTtlMs(ttlMs)));
+    }
+
     /** Whether this row can restore a key of {@code /v1/kv} alone. A row has no ttl, and only a printable content type. */
     public boolean canStandFor(BackupItem key) throws IOException {
         return key.ttlMs() == 0

@@ -108,7 +108,7 @@ public final class Extract {
             if (item.isOfKeyspace() && of.equals(keyspace) && row.isKey()) {
                 Optional<String> name = row.name().filter(selected).filter(each -> !unfit.contains(each));
                 if (name.isPresent()) {
-                    to.accept(new Key(name.get(), row.value(), row.contentType(), ttlMs(name.get(), 0)));
+                    to.accept(new Key(name.get(), row.value(), row.contentType(), ttlMs(name.get(), item.ttlMs())));
                 }
             }
         });

@@ -22,6 +22,7 @@ final class ClusterWriter {
     private final Map<String, KeyspaceWriter> keyspaces;
     private final KeyWriter keys;
     private final RowWriter rows;
+    private final Tally tally;
     /** The shared keys that have a lease, if they need special care. */
     private final Set<String> leased = new HashSet<>();
     /** Keys of {@code /v1/kv} that their rows restore. */
@@ -38,7 +39,8 @@ final class ClusterWriter {
             Step.WriteAll step,
             Map<String, KeyspaceWriter> keyspaces,
             KeyWriter keys,
-            RowWriter rows) {
+            RowWriter rows,
+            Tally tally) {
         this.file = file;
         this.backup = backup;
         this.request = request;
@@ -46,11 +48,11 @@ final class ClusterWriter {
         this.keyspaces = keyspaces;
         this.keys = keys;
         this.rows = rows;
+        this.tally = tally;
     }
 
     /** @param existing the keys that {@code /v1/kv} has written, if the row of any other shared key can restore it alone */
-    void write(Optional<Set<String>> existing, Tally tally, Progress progress)
-            throws IOException, InterruptedException {
+    void write(Optional<Set<String>> existing, Progress progress) throws IOException, InterruptedException {
         if (backup.sharesKeys() && (request.resumes() || step.leased() != Step.Leased.WRITTEN)) {
             leased.addAll(leasedKeys(file, backup));
             keys.allowLeases(leased);
@@ -134,8 +136,17 @@ final class ClusterWriter {
     }
 
     private void addRow(BackupItem item, String keyspace) throws IOException, InterruptedException {
-        if (item.isOfKeyspace() && !item.beginsKeyspace()) {
-            addRow(keyspace, new EtcdRow(item.value()), 0);
+        if (!item.isOfKeyspace() || item.beginsKeyspace()) {
+            return;
+        }
+        EtcdRow row = new EtcdRow(item.value());
+        if (item.ttlMs() == 0) {
+            addRow(keyspace, row, 0);
+        } else if (step.fillsKeyTable() && keyspace.equals(Contents.DEFAULT)) {
+            // The backup has several shards, and this cluster has one.
+            keys.add(row, item.ttlMs(), tally);
+        } else if (keyspaces.containsKey(keyspace)) {
+            rows.addWithTtl(keyspaces.get(keyspace), row, item.ttlMs(), tally);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.ashlar.backup.restore;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
+import dev.ashlar.backup.file.EtcdRow;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.Answer;
@@ -92,6 +94,16 @@ final class KeyWriter implements AutoCloseable {
             (read(item).ok() ? present : absent).incrementAndGet();
             progress.add(1, item.payloadBytes());
         });
+    }
+
+    /** Adds the key of a row. etcd's API may have given it a value that the HTTP API cannot write. */
+    void add(EtcdRow row, long ttlMs, Tally tally) throws IOException, InterruptedException {
+        byte[] value = row.value();
+        if (value.length > Limits.VALUE_BYTES_MAX) {
+            tally.lose(row, "it is too large for the HTTP API");
+        } else {
+            add(new BackupItem(row.name().orElseThrow(), value, row.contentType(), 1, 1, ttlMs));
+        }
     }
 
     /** Creates a key, at the latest in {@link #finish}. Throws the failure of an earlier batch. */

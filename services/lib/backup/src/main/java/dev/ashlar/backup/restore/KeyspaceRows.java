@@ -35,7 +35,7 @@ final class KeyspaceRows {
     }
 
     /**
-     * @param expiring those of the keys that have a ttl of {@code /v1/kv}
+     * @param expiring those of the keys that have a ttl
      * @param restoreId see {@link #restoreId}
      */
     record Count(long keys, long expiring, String restoreId) {}
@@ -43,6 +43,9 @@ final class KeyspaceRows {
     private final ApiClient stores;
     private final String name;
     private final OptionalInt number;
+
+    /** Null until a store was asked. */
+    private volatile Boolean takesTtls;
 
     /** @param number binds the requests to one keyspace, since a number is never used again */
     KeyspaceRows(ApiClient stores, String name, OptionalInt number) {
@@ -63,6 +66,17 @@ final class KeyspaceRows {
     Answer check(String restoreId, boolean endsLeases) throws InterruptedException {
         Answer response = sendFirst(restoreId + "&check=true", endsLeases);
         return response.status() == 404 || response.status() == 409 ? response : succeeded(response);
+    }
+
+    /** Whether the cluster has data format 5. A store of 0.7.0 refuses the parameter, and would ignore a row's ttl. */
+    boolean takesTtls() throws InterruptedException {
+        if (takesTtls == null) {
+            Answer response = send(RestoreId.NONE + "&count=true&ttls=true", List.of(), Optional.empty());
+            takesTtls = response.status() != 400
+                    && response.status() != 409
+                    && succeeded(response).ok();
+        }
+        return takesTtls;
     }
 
     /** Closes the keyspace to clients. */

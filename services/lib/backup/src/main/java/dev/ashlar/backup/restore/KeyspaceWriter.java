@@ -33,6 +33,10 @@ final class KeyspaceWriter {
         keyspace.write(restoreId, rows);
     }
 
+    boolean takesTtls() throws InterruptedException {
+        return keyspace.takesTtls();
+    }
+
     /** Records the rows of keys that were sent. */
     void expectKeys(long count) {
         keys += count;

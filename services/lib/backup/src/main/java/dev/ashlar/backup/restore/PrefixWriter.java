@@ -10,7 +10,6 @@ import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.Problem;
-import dev.ashlar.common.backup.BackupItem;
 import dev.ashlar.common.backup.KeyOutcome;
 
 /**
@@ -34,20 +33,22 @@ final class PrefixWriter {
     }
 
     void write(SavedKeyspace saved, Duration timeout) throws IOException, InterruptedException {
-        String scope = step.takesTtls() ? "/v1" : "/v1/keyspaces/" + keyspace.name();
+        String scope = step.isKeyTable() ? "/v1" : "/v1/keyspaces/" + keyspace.name();
         boolean takesHttp = takesHttp(scope);
         RowBatch rows = new RowBatch(KeyOutcome.KEYS_MAX, this::create);
         progress.expect("writing", step.bytes());
         // Each key of a batch counts against the keyspace's rate limit, of which its clients keep one half.
-        int keysPerS = step.takesTtls() ? 0 : Math.ceilDiv(step.requestsPerS(), 2);
+        int keysPerS = step.isKeyTable() ? 0 : Math.ceilDiv(step.requestsPerS(), 2);
         try (KeyWriter keys = KeyWriter.besideClients(stores, scope, keysPerS, timeout, progress)) {
             saved.readKeys(step.only().prefix().orElseThrow(), (row, ttlMs) -> {
                 if (row.lease() != 0 && !step.only().withLeased()) {
                     leftOut++;
-                } else if (ttlMs > 0 && !step.takesTtls()) {
-                    tally.lose(row, Tally.NO_TTL);
+                } else if (ttlMs > 0 && !takesHttp) {
+                    tally.lose(row, "only the HTTP API writes a ttl, and this keyspace requires a login");
+                } else if (ttlMs > 0 && !step.isKeyTable() && !keyspace.takesTtls()) {
+                    tally.lose(row, Tally.NOT_FINALIZED);
                 } else if (ttlMs > 0 || (takesHttp && row.hasContentType() && row.lease() == 0)) {
-                    keys.add(new BackupItem(row.name().orElseThrow(), row.value(), row.contentType(), 1, 1, ttlMs));
+                    keys.add(row, ttlMs, tally);
                 } else {
                     rows.add(row.bytes());
                 }

@@ -314,7 +314,7 @@ public final class Restore {
                 step.fillsKeyTable() && saved.sharesKeys() && endWatches() ? KeyGate.list(stores) : Optional.empty();
         try (KeyWriter keys = KeyWriter.ofCluster(stores, settings.timeout(), progress);
                 RowWriter rows = new RowWriter(settings.sortDirectory(), progress)) {
-            new ClusterWriter(file, saved, request, step, closed, keys, rows).write(existing, tally, progress);
+            new ClusterWriter(file, saved, request, step, closed, keys, rows, tally).write(existing, progress);
         }
         hasWrittenKv = true;
     }
@@ -355,13 +355,8 @@ public final class Restore {
         Contents saved = logical();
         progress.expect("writing", saved.rowBytes(step.source()));
         try (RowWriter rows = new RowWriter(settings.sortDirectory(), progress)) {
-            new SavedKeyspace(file, saved, step.source()).read((row, ttlMs) -> {
-                if (ttlMs > 0) {
-                    tally.lose(row, Tally.NO_TTL);
-                } else {
-                    rows.add(closed.get(step.keyspace()), row, 0);
-                }
-            });
+            new SavedKeyspace(file, saved, step.source())
+                    .read((row, ttlMs) -> rows.addWithTtl(closed.get(step.keyspace()), row, ttlMs, tally));
             rows.flush();
         }
     }

@@ -53,6 +53,18 @@ final class RowWriter implements AutoCloseable {
         }
     }
 
+    /** As {@link #add}, for a keyspace that is not the key table. Its keys do not expire before it opens. */
+    void addWithTtl(KeyspaceWriter target, EtcdRow row, long ttlMs, Tally tally)
+            throws IOException, InterruptedException {
+        if (ttlMs == 0) {
+            add(target, row, 0);
+        } else if (target.takesTtls()) {
+            add(target, row.withTtl(ttlMs), 0);
+        } else {
+            tally.lose(row, Tally.NOT_FINALIZED);
+        }
+    }
+
     /** Announces the row of a key that {@code /v1/kv} has written. */
     void addsCopy() {
         copies++;

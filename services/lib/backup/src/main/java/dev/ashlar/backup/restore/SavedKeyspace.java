@@ -13,7 +13,7 @@ import dev.ashlar.backup.file.SharedKeys;
 record SavedKeyspace(Path file, Contents backup, String name) {
     @FunctionalInterface
     interface Visitor {
-        /** @param ttlMs the ttl that the key has in {@code /v1/kv}; 0 for none */
+        /** @param ttlMs the remaining ttl of the key; 0 for none */
         void visit(EtcdRow row, long ttlMs) throws IOException, InterruptedException;
     }
 
@@ -22,7 +22,7 @@ record SavedKeyspace(Path file, Contents backup, String name) {
         SharedKeys.Pairs pairs = (key, row) -> rows.visit(row.withContentType(key.contentType()), key.ttlMs());
         Contents.Visitor<InterruptedException> others = (item, keyspace) -> {
             if (item.isOfKeyspace() && !item.beginsKeyspace() && keyspace.equals(name)) {
-                rows.visit(new EtcdRow(item.value()), 0);
+                rows.visit(new EtcdRow(item.value()), item.ttlMs());
             } else if (!item.isOfKeyspace() && isShared) {
                 pairs.visit(item, new EtcdRow(EtcdRow.createdAt(item, 1, 0)));
             }

@@ -41,7 +41,7 @@ public sealed interface Step {
 
     record WriteKeyspace(String source, String keyspace) implements Step {}
 
-    record WritePrefix(Request.Selection only, long bytes, OptionalInt number, int requestsPerS, boolean takesTtls)
+    record WritePrefix(Request.Selection only, long bytes, OptionalInt number, int requestsPerS, boolean isKeyTable)
             implements Step {}
 
     record Count(String keyspace) implements Step {}

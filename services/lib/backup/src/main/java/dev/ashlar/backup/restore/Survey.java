@@ -341,7 +341,7 @@ final class Survey {
             return Optional.empty();
         }
         Map<String, ByteBuffer> etcdKeys = new HashMap<>();
-        Set<String> leased = new HashSet<>();
+        Set<String> expiring = new HashSet<>();
         backup.read(file, (item, keyspace) -> {
             EtcdRow row = new EtcdRow(item.value());
             Optional<String> name = item.isOfKeyspace() && keyspace.equals(Contents.DEFAULT) && row.isKey()
@@ -349,8 +349,8 @@ final class Survey {
                     : Optional.empty();
             if (name.isPresent()) {
                 etcdKeys.put(name.get(), hash(row.value()));
-                if (row.lease() != 0) {
-                    leased.add(name.get());
+                if (row.lease() != 0 || item.ttlMs() > 0) {
+                    expiring.add(name.get());
                 }
             }
         });
@@ -358,7 +358,7 @@ final class Survey {
         backup.read(file, (item, _) -> {
             ByteBuffer other = item.isOfKeyspace() ? null : etcdKeys.get(item.key());
             if (other != null
-                    && (item.ttlMs() > 0 || leased.contains(item.key()) || !other.equals(hash(item.value())))) {
+                    && (item.ttlMs() > 0 || expiring.contains(item.key()) || !other.equals(hash(item.value())))) {
                 first.compareAndSet(null, item.key());
             }
         });

@@ -11,7 +11,7 @@ import dev.ashlar.backup.file.EtcdRow;
 
 /** The figures of a restore in progress, and its notes about single keys. Not thread-safe. */
 final class Tally {
-    static final String NO_TTL = "only keys of /v1/kv can have a ttl";
+    static final String NOT_FINALIZED = "a ttl in a keyspace needs `ashlar finalize`";
     private static final int SHOWN_KEY_BYTES_MAX = 4_096;
 
     final Consumer<String> notes;

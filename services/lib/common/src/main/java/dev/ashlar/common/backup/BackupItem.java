@@ -15,7 +15,12 @@ public record BackupItem(String key, byte[] value, String contentType, long revi
      * read back in the order in which they were written.
      */
     public static BackupItem ofKeyspace(byte[] row) {
-        return new BackupItem("", row, "", 0, 0, 0);
+        return ofKeyspace(row, 0);
+    }
+
+    /** As {@link #ofKeyspace(byte[])}, for the row of a key with a ttl. The row itself has none. */
+    public static BackupItem ofKeyspace(byte[] row, long ttlMs) {
+        return new BackupItem("", row, "", 0, 0, ttlMs);
     }
 
     /**

@@ -21,6 +21,9 @@ final class ItemCodec {
 
     private static final int KIND_OF_KEYSPACE = 2;
     private static final int KIND_KEYSPACE = 3;
+
+    /** Kind of the row of a key with a ttl, which only data format 5 has. */
+    private static final int KIND_EXPIRING_ROW = 5;
     /**
      * Kind of a key that {@code /v1/kv} and etcd's API share. The item holds the key of {@code /v1/kv}, then its row
      * without the bytes of the value.
@@ -42,7 +45,10 @@ final class ItemCodec {
             return;
         }
         if (item.isOfKeyspace()) {
-            out.writeByte(KIND_OF_KEYSPACE);
+            out.writeByte(item.ttlMs() == 0 ? KIND_OF_KEYSPACE : KIND_EXPIRING_ROW);
+            if (item.ttlMs() != 0) {
+                out.writeLong(item.ttlMs());
+            }
             out.writeInt(item.value().length);
             out.write(item.value());
             return;
@@ -89,6 +95,7 @@ final class ItemCodec {
                     case KIND_ITEM -> items.add(readKey(in, frame));
                     case KIND_OF_KEYSPACE -> items.add(BackupItem.ofKeyspace(bytes(in, in.getInt())));
                     case KIND_KEYSPACE -> items.add(readKeyspace(in, frame));
+                    case KIND_EXPIRING_ROW -> items.add(readExpiringRow(in, frame));
                     case KIND_SHARED -> {
                         BackupItem key = readKey(in, frame);
                         items.add(key);
@@ -101,6 +108,14 @@ final class ItemCodec {
             }
             return items;
         });
+    }
+
+    private static BackupItem readExpiringRow(ByteBuffer in, Frame frame) throws BackupException {
+        long ttlMs = in.getLong();
+        if (ttlMs <= 0) {
+            throw frame.malformed();
+        }
+        return BackupItem.ofKeyspace(bytes(in, in.getInt()), ttlMs);
     }
 
     private static BackupItem readKey(ByteBuffer in, Frame frame) throws BackupException {
