@@ -1,9 +1,15 @@
 package dev.ashlar.mvcc;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 
@@ -17,21 +23,21 @@ import dev.ashlar.etcd.proto.CompactionRequest;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
 import dev.ashlar.etcd.proto.Event;
 import dev.ashlar.etcd.proto.HashKVRequest;
+import dev.ashlar.etcd.proto.KeyExpiry;
 import dev.ashlar.etcd.proto.KeyValue;
+import dev.ashlar.etcd.proto.KeyVersion;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.RequestOp;
+import dev.ashlar.etcd.proto.Restoration;
+import dev.ashlar.etcd.proto.SavedKey;
 import dev.ashlar.etcd.proto.TxnRequest;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 /**
- * Random changes of a keyspace beside a model that keeps a whole map for each revision. Reads at every revision, the events
- * and the errors must agree, also while compactions are cleaned up step by step.
+ * Random changes of a keyspace beside a model that keeps a whole map for each revision. Reads at every revision, the events,
+ * the index of ttls and the errors must agree, also while compactions are cleaned up step by step.
  */
 class KeyspaceModelTest {
     private static final int STEPS = 600;
@@ -41,6 +47,8 @@ class KeyspaceModelTest {
 
     private final Table.Changing table = MemoryTable.empty();
     private final List<TreeMap<ByteString, String>> revisions = new ArrayList<>();
+    private final Map<ByteString, Long> expiries = new HashMap<>();
+    private long nowMs = 1_000;
     private long compacted;
     private Message compactedHash;
 
@@ -61,22 +69,119 @@ class KeyspaceModelTest {
         revisions.add(new TreeMap<>(KeyRange::compare));
         revisions.add(new TreeMap<>(KeyRange::compare));
         for (int step = 0; step < STEPS; step++) {
-            switch (random.nextInt(12)) {
+            switch (random.nextInt(17)) {
                 case 0 -> compact(keyspace, random);
                 case 1 -> apply(keyspace, KeyspaceCommand.newBuilder().setCleaning(Cleaning.getDefaultInstance()));
                 case 2, 3 -> deleteRange(keyspace, random);
                 case 4 -> txn(keyspace, random);
                 case 5 -> keyspace = MvccKeyspace.open(table, 7);
+                case 6, 7 -> putWithTtl(keyspace, random);
+                case 8 -> renew(keyspace, random);
+                case 9 -> expire(keyspace, random);
                 default -> put(keyspace, random);
             }
             assertThat(keyspace.revision()).isEqualTo(revisions.size() - 1L);
             checkReads(keyspace, random);
+            expiries.keySet().retainAll(revisions.getLast().keySet());
+            checkTtls(keyspace, expiries);
         }
         checkEvents(keyspace);
+        checkRestore(keyspace);
+        checkSeeding();
     }
 
-    private static Applied apply(MvccKeyspace keyspace, KeyspaceCommand.Builder command) throws IOException {
-        return keyspace.apply(command.build(), 1_000);
+    /** The index has exactly the keys with a ttl, at the times that their versions have. */
+    private static void checkTtls(Keyspace keyspace, Map<ByteString, Long> expected) throws IOException {
+        List<KeyExpiry> index = keyspace.expiringKeys(0, Long.MAX_VALUE, Integer.MAX_VALUE);
+        assertThat(index)
+                .extracting(one -> Map.entry(one.getKey(), one.getExpiresAtMs()))
+                .containsExactlyInAnyOrderElementsOf(expected.entrySet());
+        for (ByteString key : KEYS) {
+            assertThat(keyspace.versions.newest(key).map(KeyVersion::getExpiresAtMs).orElse(0L))
+                    .isEqualTo(expected.getOrDefault(key, 0L));
+        }
+    }
+
+    private void putWithTtl(MvccKeyspace keyspace, Random random) throws IOException {
+        putWithTtl(keyspace, any(random), nowMs + 1 + random.nextInt(20));
+    }
+
+    private void putWithTtl(MvccKeyspace keyspace, ByteString key, long expiresAtMs) throws IOException {
+        TreeMap<ByteString, String> next = next();
+        next.put(key, "ttl " + revisions.size());
+        revisions.add(next);
+        expiries.put(key, expiresAtMs);
+        KeyVersion.Builder attributes = KeyVersion.newBuilder().setExpiresAtMs(expiresAtMs);
+        keyspace.revisionOfKv().put(key, ByteString.copyFromUtf8(next.get(key)), attributes);
+        keyspace.endCommandOfKv(nowMs);
+    }
+
+    private void renew(MvccKeyspace keyspace, Random random) throws IOException {
+        ByteString key = any(random);
+        if (expiries.containsKey(key)) {
+            long toMs = nowMs + 1 + random.nextInt(20);
+            keyspace.renew(key, expiries.put(key, toMs), toMs);
+        }
+    }
+
+    /** Proposes every expiry, of which only those take effect that are due. */
+    private void expire(MvccKeyspace keyspace, Random random) throws IOException {
+        nowMs += random.nextInt(10);
+        for (KeyExpiry proposal : keyspace.expiringKeys(0, Long.MAX_VALUE, KEYS.size())) {
+            if (expiries.get(proposal.getKey()) <= nowMs) {
+                TreeMap<ByteString, String> next = next();
+                next.remove(proposal.getKey());
+                revisions.add(next);
+            }
+            apply(keyspace, KeyspaceCommand.newBuilder().setKeyExpiry(proposal));
+        }
+    }
+
+    /**
+     * Restores all keys twice over those of an early client. That client keeps a key that has a ttl in the backup too,
+     * or that the backup lacks.
+     */
+    private void checkRestore(MvccKeyspace keyspace) throws IOException {
+        ByteString inBoth = KEYS.get(0);
+        putWithTtl(keyspace, inBoth, nowMs + 7);
+        Map<ByteString, Long> expected = new HashMap<>();
+        MvccKeyspace target = MvccKeyspace.open(table, 8);
+        for (ByteString early : KEYS.subList(0, 4)) {
+            target.revisionOfKv().put(early, early, KeyVersion.newBuilder().setExpiresAtMs(99_999));
+            target.endCommandOfKv(nowMs);
+            expected.put(early, 99_999L);
+        }
+        Restoration.Builder part = Restoration.newBuilder().setBackup("b");
+        for (UnreadRow unread : keyspace.saved(Optional.empty())) {
+            SavedKey.Builder key = part.addRowsBuilder().mergeFrom(unread.content().read()).getKeyBuilder();
+            ByteString name = key.getKv().getKey();
+            if (expiries.containsKey(name)) {
+                key.setTtlMs(expiries.get(name));
+                expected.putIfAbsent(name, nowMs + expiries.get(name));
+            } else {
+                expected.remove(name);
+            }
+        }
+
+        apply(target, KeyspaceCommand.newBuilder().setRestoration(part));
+        apply(target, KeyspaceCommand.newBuilder().setRestoration(part));
+
+        checkTtls(target, expected);
+    }
+
+    private void checkSeeding() throws IOException {
+        RowKeys rows = new RowKeys(7);
+        expiries.forEach((key, atMs) -> table.delete(rows.ttl(atMs, key)));
+        for (Map.Entry<ByteString, Long> expiry : expiries.entrySet()) {
+            new KeyspaceReset(table, 7).moveExpiry(rows.ttl(expiry.getValue(), expiry.getKey()), 500);
+            expiry.setValue(expiry.getValue() + 500);
+        }
+
+        checkTtls(Keyspace.view(table, 7), expiries);
+    }
+
+    private Applied apply(MvccKeyspace keyspace, KeyspaceCommand.Builder command) throws IOException {
+        return keyspace.apply(command.setFormat(5).build(), nowMs);
     }
 
     private static ByteString any(Random random) {
@@ -94,7 +199,12 @@ class KeyspaceModelTest {
         TreeMap<ByteString, String> next = next();
         next.put(key, "value " + revisions.size());
         revisions.add(next);
-        apply(keyspace, KeyspaceCommand.newBuilder().setPut(putOf(key, next.get(key))));
+        boolean keepsTtl = expiries.containsKey(key) && random.nextBoolean();
+        if (!keepsTtl) {
+            expiries.remove(key);
+        }
+        PutRequest.Builder put = putOf(key, next.get(key)).toBuilder().setIgnoreLease(keepsTtl);
+        apply(keyspace, KeyspaceCommand.newBuilder().setPut(put));
     }
 
     private static PutRequest putOf(ByteString key, String value) {
@@ -137,6 +247,7 @@ class KeyspaceModelTest {
             assertThatThrownBy(() -> apply(keyspace, refused)).hasMessage(EtcdError.LEASE_NOT_FOUND.text());
         } else {
             revisions.add(next);
+            txn.getSuccessList().forEach(step -> expiries.remove(step.getRequestPut().getKey()));
             apply(keyspace, KeyspaceCommand.newBuilder().setTxn(txn));
         }
     }
