@@ -49,6 +49,7 @@ BEYOND_SCHEMAS = [
     ("archiveEntries", r"'until' must be above 'after'"),
     ("copyStep", r"is no step of a migration|is not valid for this call"),
     ("putKeyspace|restoreRows|copyStep", r"Choose another name"),
+    ("put", r"a ttl or a lease, not both"),
 ]
 EXCUSES = {rule for _, rule in BEYOND_SCHEMAS}
 

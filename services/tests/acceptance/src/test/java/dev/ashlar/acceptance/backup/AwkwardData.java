@@ -55,9 +55,12 @@ final class AwkwardData {
         writeAccounts(store);
         store.etcdPut("gone", "secret", "1", 0);
         http.send("DELETE", "/v1/keyspaces/gone", "").is(204);
-        store.put("/v1/kv/ttl/hour?ttl=1h", "expires", "Content-Type", "text/x-session");
-        store.put("/v1/kv/ttl/removed?ttl=1h", "expires");
-        store.put("/v1/kv/ttl/removed", "stays");
+        for (String base : List.of("/v1", "/v1/keyspaces/team")) {
+            store.put(base + "/kv/ttl/hour?ttl=9h", "expires", "Content-Type", "text/x-session");
+            http.post(base + "/ttl/ttl/hour?ttl=1h", "");
+            store.put(base + "/kv/ttl/removed?ttl=1h", "expires");
+            store.put(base + "/kv/ttl/removed", "stays");
+        }
         store.put("/v1/kv/order", "paid", "Idempotency-Key", "order-7");
         fencingToken = store.lock("%7Bjob%7Dlock");
     }

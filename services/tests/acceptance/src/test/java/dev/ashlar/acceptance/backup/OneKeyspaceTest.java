@@ -127,7 +127,12 @@ class OneKeyspaceTest {
 
         ends(ashlar("restore", file, "--only-keyspace", "default"), 3, "nothing was changed");
         ends(ashlar("restore", file, "--only-keyspace", "gone", "--as", "default"), 3, "nothing was changed");
-        ends(ashlar("restore", file, "--only-keyspace", "default", "--as", "copy"), 3, "have a ttl: session");
+        ends(ashlar("restore", file, "--only-keyspace", "default", "--as", "copy"), 0, "");
+        assertThat(http().get("/v1/keyspaces/copy/kv?prefix=session")
+                        .at("/items/0/expires_in_ms")
+                        .asLong())
+                .isBetween(1_800_000L, 3_600_000L);
+        http().send("DELETE", "/v1/keyspaces/copy/kv/session", "").is(204);
         assertThat(range("copy")).isEqualTo(saved);
         assertThat(http().get("/v1/keyspaces/copy/kv").toString()).contains("text/x-own");
 

@@ -43,6 +43,7 @@ final class EveryCall {
     /** Throws an {@link AssertionError} at the first wrong response. */
     void check() {
         singleKeys();
+        keyspaceOverHttp();
         transactions();
         batchesAndRanges();
         locks();
@@ -68,6 +69,17 @@ final class EveryCall {
         http.send("DELETE", key, "").is(204);
         http.send("DELETE", key, "").is(404);
         http.send("GET", key, "").is(404);
+    }
+
+    /** Until {@code finalize}, a store of either version refuses the ttl. {@link FinalizeTest} tells the two apart. */
+    private void keyspaceOverHttp() {
+        String key = "/v1/keyspaces/" + KEYSPACE + "/kv/http/" + name;
+        http.send("PUT", key, "1").is(201);
+        Http.Response withTtl = http.send("PUT", key + "?ttl=1s", "2");
+        if (withTtl.status() != 200) {
+            assertThat(withTtl.body()).containsAnyOf("ashlar finalize", "cannot have a ttl");
+            assertThat(http.send("GET", key, "").is(200).body()).isEqualTo("1");
+        }
     }
 
     private void transactions() {

@@ -82,17 +82,17 @@ class LastReleaseTest {
         }
     }
 
-    /** Both versions write the newest data format, so the same log must give them the same rows. */
+    /** Both versions write the same data format, so the same log must give them the same rows. */
     private static void checkReplicas(LocalCluster cluster) {
         Checksums.checkNext(cluster);
-        cluster.await("the newest data format on all stores", () -> cluster.stores().stream()
-                .allMatch(store -> hasNewestFormat(cluster, store)));
+        cluster.await("the key table on all stores", () -> cluster.stores().stream()
+                .allMatch(store -> hasKeyTable(cluster, store)));
     }
 
-    private static boolean hasNewestFormat(LocalCluster cluster, ServerProcess store) {
+    private static boolean hasKeyTable(LocalCluster cluster, ServerProcess store) {
         return cluster.view(store)
-                .filter(view ->
-                        view.shards().stream().allMatch(shard -> shard.data().format() == DataDirectory.FORMAT))
+                .filter(view -> view.shards().stream()
+                        .allMatch(shard -> shard.data().format() == DataDirectory.FORMAT_AT_FIRST))
                 .isPresent();
     }
 

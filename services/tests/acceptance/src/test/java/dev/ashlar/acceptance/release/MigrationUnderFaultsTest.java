@@ -131,7 +131,7 @@ class MigrationUnderFaultsTest {
         cluster.await("the migration to reach " + victim.name(), () -> {
             JsonNode format = format(victim);
             return format.path("migration").asText().endsWith("keys moved")
-                    || format.path("format").asInt() == DataDirectory.FORMAT;
+                    || format.path("format").asInt() == DataDirectory.FORMAT_AT_FIRST;
         });
         System.err.println("killing " + victim.name() + " at " + format(victim));
         victim.kill();
@@ -142,11 +142,11 @@ class MigrationUnderFaultsTest {
     /** Each wait is for the next progress, since a large shard takes longer than one wait may. */
     private static void awaitEnd(LocalCluster cluster) {
         for (ServerProcess store : cluster.stores()) {
-            while (format(store).path("format").asInt() != DataDirectory.FORMAT) {
+            while (format(store).path("format").asInt() != DataDirectory.FORMAT_AT_FIRST) {
                 JsonNode last = format(store);
                 cluster.await(
                         "progress on " + store.name(),
-                        () -> last.path("format").asInt() == DataDirectory.FORMAT
+                        () -> last.path("format").asInt() == DataDirectory.FORMAT_AT_FIRST
                                 || !format(store).equals(last));
             }
         }

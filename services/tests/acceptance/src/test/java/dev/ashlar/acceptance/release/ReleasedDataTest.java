@@ -109,7 +109,7 @@ class ReleasedDataTest {
 
             Unavailable.retry("the keys", new StoredKeys(store, expected)::checkOpened);
             Unavailable.retry("the keyspaces", () -> StoredKeyspace.checkAll(store, etcdPort, expected));
-            checkServesNewestFormat();
+            checkServesKeyTable();
         } finally {
             cluster.destroy();
             if (!cluster.waitFor(LocalCluster.WAIT_MAX)) {
@@ -160,11 +160,11 @@ class ReleasedDataTest {
     }
 
     /** The keys were served already, which no replica does in an older format. */
-    private void checkServesNewestFormat() {
+    private void checkServesKeyTable() {
         eventually("the format of the shards", () -> assertThat(
                         store.get("/v1/cluster").path("shards"))
                 .isNotEmpty()
-                .allMatch(shard -> shard.at("/data/format").asInt() == DataDirectory.FORMAT));
+                .allMatch(shard -> shard.at("/data/format").asInt() == DataDirectory.FORMAT_AT_FIRST));
         eventually("a put", () -> assertThat(ETCD.call(etcdPort, "kv/put", KEY).toString())
                 .contains("revision"));
         eventually("a new keyspace", () -> assertThat(

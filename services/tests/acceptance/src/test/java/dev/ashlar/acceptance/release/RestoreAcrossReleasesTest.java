@@ -37,10 +37,15 @@ class RestoreAcrossReleasesTest {
     void theOtherVersionsResume(boolean isOldStore, boolean isOldCli) throws Exception {
         Archive archive = Archive.unpack("backup-a94f0ffe", directory);
         String name = "restore-" + isOldStore + "-" + isOldCli;
-        try (LocalCluster cluster = LocalCluster.start(name, new ClusterSize(1, 1, 1), settings(isOldStore))) {
+        try (LocalCluster cluster = LocalCluster.start(name, new ClusterSize(1, 1, 1), startedByTheRelease())) {
             ServerProcess store = cluster.stores().getFirst();
             Http http = new Http(store.ports().url(), "");
             awaitKeyTable(cluster);
+            if (!isOldStore) {
+                store.kill();
+                store.startFrom(build(false));
+                cluster.awaitReady(store);
+            }
             interrupt(isOldCli, http.url(), "restore", archive.backup());
 
             store.kill();
@@ -106,7 +111,8 @@ class RestoreAcrossReleasesTest {
         return isOld ? Release.LAST.services() : Programs.find();
     }
 
-    private Settings settings(boolean isOld) {
+    /** A cluster that this version forms has a data format which the last release refuses. */
+    private Settings startedByTheRelease() {
         return new Settings() {
             @Override
             public void apply(String name, Map<String, String> environment) {
@@ -115,7 +121,7 @@ class RestoreAcrossReleasesTest {
 
             @Override
             public Programs build() {
-                return RestoreAcrossReleasesTest.this.build(isOld);
+                return Release.LAST.services();
             }
         };
     }

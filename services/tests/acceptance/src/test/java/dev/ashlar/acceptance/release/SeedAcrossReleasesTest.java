@@ -22,8 +22,8 @@ import dev.ashlar.acceptance.cluster.Unavailable;
 import dev.ashlar.launch.Programs;
 
 /**
- * A waiting cluster of one version is restored from a released file, by the command line of either version. The other
- * version then opens its disks.
+ * A waiting store of one version is restored from a released file, by the command line of either version. The other
+ * version then opens the disks. The coordinator is of the last release, so the cluster starts at that release's format.
  */
 @Tag("release")
 class SeedAcrossReleasesTest {
@@ -42,9 +42,14 @@ class SeedAcrossReleasesTest {
         try (LocalCluster cluster = LocalCluster.start(
                 "seed-" + name + "-" + isOldCluster + "-" + isOldCli,
                 new ClusterSize(1, 1, 1),
-                waiting(isOldCluster),
+                waiting(),
                 started -> started.awaitReady(started.stores().getFirst()))) {
             ServerProcess store = cluster.stores().getFirst();
+            if (!isOldCluster) {
+                store.kill();
+                store.startFrom(build(false));
+                cluster.awaitReady(store);
+            }
             Http http = new Http(store.ports().url(), "");
             List<String> words = List.of(
                     "-e",
@@ -70,7 +75,7 @@ class SeedAcrossReleasesTest {
         return isOld ? Release.LAST.services() : Programs.find();
     }
 
-    private static Settings waiting(boolean isOld) {
+    private static Settings waiting() {
         return new Settings() {
             @Override
             public void apply(String name, Map<String, String> environment) {
@@ -82,7 +87,7 @@ class SeedAcrossReleasesTest {
 
             @Override
             public Programs build() {
-                return SeedAcrossReleasesTest.build(isOld);
+                return Release.LAST.services();
             }
         };
     }

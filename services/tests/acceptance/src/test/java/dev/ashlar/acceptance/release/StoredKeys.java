@@ -67,7 +67,9 @@ record StoredKeys(Http store, JsonNode expected) {
     void checkKeyspace(String name) {
         String base = "/v1/keyspaces/" + name;
         if (expected.has("items")) {
-            Expect.each(name + ": item", list(base), Expect.by("key", expected.get("items")));
+            Map<String, JsonNode> found = list(base);
+            Expect.each(name + ": item", found, Expect.by("key", expected.get("items")));
+            checkTimesToLive(found);
         }
         if (expected.has("http_watch")) {
             checkResumedWatch(base, expected.get("http_watch"));
