@@ -135,6 +135,7 @@ paths:
       - $ref: "#/components/parameters/ifNoneMatch"
       - $ref: "#/components/parameters/ifMatch"
       - $ref: "#/components/parameters/idempotencyKey"
+      - $ref: "#/components/parameters/replay"
       - $ref: "#/components/parameters/fencing"
       requestBody:
         required: true
@@ -187,6 +188,7 @@ paths:
       - $ref: "#/components/parameters/ifNoneMatch"
       - $ref: "#/components/parameters/ifMatch"
       - $ref: "#/components/parameters/idempotencyKey"
+      - $ref: "#/components/parameters/replay"
       - $ref: "#/components/parameters/fencing"
       responses:
         "204":
@@ -317,6 +319,7 @@ paths:
           type: boolean
           default: false
       - $ref: "#/components/parameters/idempotencyKey"
+      - $ref: "#/components/parameters/replay"
       responses:
         "200":
           description: Deleted
@@ -351,6 +354,7 @@ paths:
       tags:
       - keys
       parameters:
+      - $ref: "#/components/parameters/idempotencyKey"
       - $ref: "#/components/parameters/fencing"
       requestBody:
         required: true
@@ -1992,6 +1996,7 @@ paths:
       - $ref: "#/components/parameters/ifNoneMatch"
       - $ref: "#/components/parameters/ifMatch"
       - $ref: "#/components/parameters/idempotencyKey"
+      - $ref: "#/components/parameters/replay"
       - $ref: "#/components/parameters/fencing"
       - $ref: "#/components/parameters/lease"
       requestBody:
@@ -2049,6 +2054,7 @@ paths:
       - $ref: "#/components/parameters/ifNoneMatch"
       - $ref: "#/components/parameters/ifMatch"
       - $ref: "#/components/parameters/idempotencyKey"
+      - $ref: "#/components/parameters/replay"
       - $ref: "#/components/parameters/fencing"
       responses:
         "204":
@@ -2182,6 +2188,7 @@ paths:
           type: boolean
           default: false
       - $ref: "#/components/parameters/idempotencyKey"
+      - $ref: "#/components/parameters/replay"
       responses:
         "200":
           description: Deleted
@@ -2220,6 +2227,7 @@ paths:
       tags:
       - keyspaces
       parameters:
+      - $ref: "#/components/parameters/idempotencyKey"
       - $ref: "#/components/parameters/fencing"
       requestBody:
         required: true
@@ -2493,10 +2501,16 @@ components:
         \ most one"
       schema:
         $ref: "#/components/schemas/ETags"
+    replay:
+      name: replay
+      in: query
+      description: Asks only for the response that is stored for the Idempotency-Key. Never writes; 504 if there is none
+      schema:
+        $ref: "#/components/schemas/Flag"
     idempotencyKey:
       name: Idempotency-Key
       in: header
-      description: A retry with the same key gets the original response
+      description: A retry with the same key within a minute is applied once and gets the original response. A batch takes it if it is JSON with up to 256 items that have no idempotency_key
       schema:
         type: string
         minLength: 1
@@ -2902,6 +2916,9 @@ components:
       additionalProperties: false
       description: With at least one compare or step
       properties:
+        replay:
+          type: boolean
+          description: Asks only for the response that is stored for the Idempotency-Key. Never writes; 504 if there is none
         if:
           type: array
           maxItems: 128
@@ -2973,6 +2990,9 @@ components:
       - items
       additionalProperties: false
       properties:
+        replay:
+          type: boolean
+          description: Asks only for the response that is stored for the Idempotency-Key. Never writes; 504 if there is none
         items:
           type: array
           maxItems: 10000

@@ -34,6 +34,7 @@ BEYOND_SCHEMAS = [
     ("transaction", r"neither 'if' nor 'then' nor 'else'|is for put only"),
     ("batch", r"a delete has a key and perhaps a revision|'revision' and 'absent' exclude"),
     ("put", r"a put with a lease takes no Idempotency-Key"),
+    ("batch", r"a streamed batch has no Idempotency-Key|batch with an Idempotency-Key ha|idempotency_key, but not"),
     ("deleteRange", r"give a prefix to delete"),
     ("scan|watch|deleteRange", r"must be valid UTF-8 of at most 1024 bytes"),
     ("scan", r"the cursor (is not|belongs|is too long)"),
@@ -79,6 +80,11 @@ def before_call(context, case, kwargs):
     for part in (case.query, case.body):
         if isinstance(part, dict) and isinstance(part.get("wait"), str) and DURATION.fullmatch(part["wait"]):
             part["wait"] = "50ms"
+    # A generated replay finds no response, and its 504 would count as an outage.
+    for part in (case.query, case.body):
+        replay = part.get("replay") if isinstance(part, dict) else None
+        if replay is True or (part is case.query and replay in ("true", "")):
+            del part["replay"]
     # A stream of events is silent until the next one: here it begins with the first there was.
     if case.operation.path == "/v1/events/stream":
         query, headers = case.query or {}, case.headers or {}

@@ -73,6 +73,7 @@ paths:
         - $ref: '#/components/parameters/ifNoneMatch'
         - $ref: '#/components/parameters/ifMatch'
         - $ref: '#/components/parameters/idempotencyKey'
+        - $ref: '#/components/parameters/replay'
         - $ref: '#/components/parameters/fencing'
         - $ref: '#/components/parameters/fencingLease'
       requestBody:
@@ -105,6 +106,7 @@ paths:
         - $ref: '#/components/parameters/ifNoneMatch'
         - $ref: '#/components/parameters/ifMatch'
         - $ref: '#/components/parameters/idempotencyKey'
+        - $ref: '#/components/parameters/replay'
         - $ref: '#/components/parameters/fencing'
         - $ref: '#/components/parameters/fencingLease'
       responses:
@@ -134,6 +136,7 @@ paths:
         - {name: ttl, in: query, required: true, description: From 1s to 8760h, schema: {$ref: '#/components/schemas/Duration'}, example: 30s}
         - $ref: '#/components/parameters/ifMatch'
         - $ref: '#/components/parameters/idempotencyKey'
+        - $ref: '#/components/parameters/replay'
         - $ref: '#/components/parameters/fencing'
         - $ref: '#/components/parameters/fencingLease'
       responses:
@@ -181,6 +184,7 @@ paths:
         - {name: prefix, in: query, schema: {$ref: '#/components/schemas/Bound'}}
         - {name: all, in: query, description: true stands for the empty prefix; either one is needed, schema: {type: boolean, default: false}}
         - $ref: '#/components/parameters/idempotencyKey'
+        - $ref: '#/components/parameters/replay'
       responses:
         '200':
           description: Deleted
@@ -202,6 +206,7 @@ paths:
       description: 'One JSON document, or with application/x-ndjson a stream of items whose results are streamed back line by line, always with status 200.'
       tags: [keys]
       parameters:
+        - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/fencing'
         - $ref: '#/components/parameters/fencingLease'
       requestBody:
@@ -868,10 +873,15 @@ components:
       in: header
       description: ETags, only when the key is still at one of them; * only when there is such a key. A weak one never matches. With an Idempotency-Key at most one
       schema: {$ref: '#/components/schemas/ETags'}
+    replay:
+      name: replay
+      in: query
+      description: Asks only for the response that is stored for the Idempotency-Key. Never writes; 504 if there is none
+      schema: {$ref: '#/components/schemas/Flag'}
     idempotencyKey:
       name: Idempotency-Key
       in: header
-      description: A retry with the same key gets the original response
+      description: A retry with the same key within a minute is applied once and gets the original response. A batch takes it if it is JSON with up to 256 items that have no idempotency_key
       schema: {type: string, minLength: 1, maxLength: 128}
     fencing:
       name: Ashlar-Fencing
@@ -1100,6 +1110,9 @@ components:
       additionalProperties: false
       description: With at least one compare or step
       properties:
+        replay:
+          type: boolean
+          description: Asks only for the response that is stored for the Idempotency-Key. Never writes; 504 if there is none
         if: {type: array, maxItems: 128, items: {$ref: '#/components/schemas/Compare'}}
         then: {type: array, maxItems: 128, items: {$ref: '#/components/schemas/Step'}}
         else: {type: array, maxItems: 128, items: {$ref: '#/components/schemas/Step'}}
@@ -1127,6 +1140,9 @@ components:
       required: [items]
       additionalProperties: false
       properties:
+        replay:
+          type: boolean
+          description: Asks only for the response that is stored for the Idempotency-Key. Never writes; 504 if there is none
         items: {type: array, maxItems: 10000, items: {$ref: '#/components/schemas/BatchItem'}}
     BatchItem:
       type: object

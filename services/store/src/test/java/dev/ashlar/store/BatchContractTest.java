@@ -9,6 +9,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -62,10 +64,78 @@ class BatchContractTest extends Contract {
                 400,
                 "invalid_argument");
         assertThat(send("GET", "/v1/kv/b/bad", null).statusCode()).isEqualTo(404);
-        assertProblem(post("/v1/batch", "{\"items\":[]}", "Idempotency-Key", "x"), 400, "invalid_argument");
+        assertProblem(post("/v1/batch", "", "Idempotency-Key", "x", "Content-Type", NDJSON), 400, "invalid_argument");
         assertProblem(post("/v1/batch", "{}"), 400, "invalid_argument");
         assertThat(json(post("/v1/batch", "{\"items\":[]}")).path("failed").asInt())
                 .isZero();
+    }
+
+    private static String puts(String prefix, int count, String more) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> "{\"op\":\"put\",\"key\":\"" + prefix + i + "\",\"text\":\"old\"" + more + "}")
+                .collect(Collectors.joining(",", "{\"items\":[", "]}"));
+    }
+
+    private static String replay(String document) {
+        return "{\"replay\":true," + document.substring(1);
+    }
+
+    @Test
+    void aBatchWithOneKeyIsAppliedOnceInEveryShard() throws Exception {
+        String batch = puts("once/", Limits.KEYED_BATCH_ITEMS_MAX, "");
+        HttpResponse<String> unknown = post("/v1/batch", replay(batch), "Idempotency-Key", "batch-1");
+        assertThat(json(unknown).path("items").findValuesAsText("status")).containsOnly("504");
+        assertThat(send("GET", "/v1/kv/once/7", null).statusCode()).isEqualTo(404);
+
+        HttpResponse<String> first = post("/v1/batch", batch, "Idempotency-Key", "batch-1");
+        send("PUT", "/v1/kv/once/7", "new");
+
+        assertThat(first.statusCode()).as(first.body()).isEqualTo(200);
+        assertThat(first.headers().firstValue("Ashlar-Keyed-Items-Max")).contains("256");
+        assertThat(post("/v1/batch", batch, "Idempotency-Key", "batch-1").body()).isEqualTo(first.body());
+        assertThat(post("/v1/batch", replay(batch), "Idempotency-Key", "batch-1").body())
+                .isEqualTo(first.body());
+        assertThat(send("GET", "/v1/kv/once/7", null).body()).isEqualTo("new");
+    }
+
+    @Test
+    void aBatchWithOneKeyIsBoundedAndHasNoOtherKeys() throws Exception {
+        for (String batch : List.of(
+                puts("refused/", Limits.KEYED_BATCH_ITEMS_MAX + 1, ""),
+                puts("refused/", 1, ",\"idempotency_key\":\"item\""))) {
+            assertProblem(post("/v1/batch", batch, "Idempotency-Key", "batch-2"), 400, "invalid_argument");
+        }
+        String large = puts("refused/", 2, "").replace("old", "v".repeat(600_000));
+        assertProblem(post("/v1/batch", large, "Idempotency-Key", "batch-2"), 413, "value_too_large");
+        assertThat(send("GET", "/v1/kv/refused/0", null).statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void noReplayWrites() throws Exception {
+        String txn = "{\"then\":[{\"op\":\"delete\",\"key\":\"replay/a\"}]}";
+        String batch = puts("replay/", 1, "");
+        HttpResponse<String> first = send("PUT", "/v1/kv/replay/a", "v", "Idempotency-Key", "replay-1");
+
+        assertThat(send("PUT", "/v1/kv/replay/a?replay=true", "v", "Idempotency-Key", "replay-1")
+                        .body())
+                .isEqualTo(first.body());
+        for (HttpResponse<String> unknown : List.of(
+                send("PUT", "/v1/kv/replay/a?replay=true", "w", "Idempotency-Key", "replay-2"),
+                send("DELETE", "/v1/kv/replay/a?replay=true", null, "Idempotency-Key", "replay-2"),
+                send("DELETE", "/v1/kv?prefix=replay/&replay=true", null, "Idempotency-Key", "replay-2"),
+                post("/v1/txn", replay(txn), "Idempotency-Key", "replay-2"))) {
+            assertProblem(unknown, 504, "timeout");
+            assertThat(unknown.body()).contains("no response is stored").doesNotContain("deletes the rest");
+        }
+        for (HttpResponse<String> wrong : List.of(
+                send("PUT", "/v1/kv/replay/a?replay=true", "w"),
+                post("/v1/batch", replay(batch)),
+                post("/v1/batch?replay=true", batch, "Idempotency-Key", "replay-2"),
+                post("/v1/txn?replay=true", txn, "Idempotency-Key", "replay-2"))) {
+            assertProblem(wrong, 400, "invalid_argument");
+        }
+        assertThat(json(send("GET", "/v1/kv?prefix=replay/", null)).path("items")).hasSize(1);
+        assertThat(send("GET", "/v1/kv/replay/a", null).body()).isEqualTo("v");
     }
 
     @Test

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 
 import dev.ashlar.client.error.AshlarException;
+import dev.ashlar.client.http.IdempotencyKeys;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ErrorCode;
 
@@ -111,8 +111,11 @@ public final class WriteOptions {
     }
 
     /**
-     * Sets the idempotency key. Calls with the same key are applied once within an hour. By default each call has a
-     * random key, which covers its own retries.
+     * Sets the idempotency key. Calls with the same key within a minute are applied once, whatever the load. By default
+     * each call has a random key, which covers its own retries.
+     *
+     * <p>A random key from an {@link dev.ashlar.client.error.UnknownOutcomeException} contains its time, and a call with
+     * it is never applied twice: after 30 s it only asks for the stored response.
      *
      * @param key 1 to 128 visible ASCII characters
      */
@@ -123,7 +126,11 @@ public final class WriteOptions {
             throw wrong("an idempotency key has 1 to " + Limits.IDEMPOTENCY_KEY_BYTES_MAX
                     + " visible ASCII characters without spaces");
         }
-        return with(IDEMPOTENCY_KEY, key);
+        WriteOptions keyed = this;
+        for (Map.Entry<String, String> header : IdempotencyKeys.headers(key).entrySet()) {
+            keyed = keyed.with(header.getKey(), header.getValue());
+        }
+        return keyed;
     }
 
     private WriteOptions with(String name, String value) {
@@ -147,7 +154,7 @@ public final class WriteOptions {
             throw wrong(what + " takes no lease");
         }
         Map<String, String> all = new LinkedHashMap<>(headers);
-        all.computeIfAbsent(IDEMPOTENCY_KEY, none -> UUID.randomUUID().toString());
+        all.computeIfAbsent(IDEMPOTENCY_KEY, none -> IdempotencyKeys.next());
         return all;
     }
 

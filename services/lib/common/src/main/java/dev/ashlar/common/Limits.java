@@ -20,7 +20,10 @@ public final class Limits {
     /** An Idempotency-Key, in bytes. Beyond it: {@code invalid_argument}. */
     public static final int IDEMPOTENCY_KEY_BYTES_MAX = 128;
 
-    /** Responses stored for idempotency keys, per shard; the oldest are dropped first. */
+    /**
+     * Responses stored for idempotency keys, per shard. Beyond it the oldest are dropped, unless they are younger than
+     * {@link #IDEMPOTENCY_YOUNG_MS}.
+     */
     public static final int IDEMPOTENCY_KEYS_PER_SHARD_MAX = 100_000;
 
     /**
@@ -31,6 +34,21 @@ public final class Limits {
 
     /** How long a response is stored for its idempotency key, in milliseconds. */
     public static final long IDEMPOTENCY_WINDOW_MS = 3_600_000;
+
+    /**
+     * Age of a stored response below which no load evicts it, in milliseconds. Part of data format 5. It must exceed
+     * the sum of {@link #KEYED_WRITE_AGE_MS_MAX} and the 30 s in which the clients retry.
+     */
+    public static final long IDEMPOTENCY_YOUNG_MS = 60_000;
+
+    /** Budget for the young responses of a shard, in bytes. Near it: {@code too_many_requests}. */
+    public static final long IDEMPOTENCY_YOUNG_BYTES_MAX = 128L << 20;
+
+    /** Time in stores after which a write with an idempotency key is not forwarded or proposed, in milliseconds. */
+    public static final long KEYED_WRITE_AGE_MS_MAX = 20_000;
+
+    /** Items of a batch with an Idempotency-Key, whose values may have {@link #TXN_BYTES_MAX}. Part of data format 5. */
+    public static final int KEYED_BATCH_ITEMS_MAX = 256;
 
     /** A time to live, in milliseconds: from {@link #TTL_MS_MIN} to a year of 365 days. */
     public static final long TTL_MS_MAX = 365L * 24 * 3600 * 1000;

@@ -35,6 +35,8 @@ public final class Headers {
     public static final CharSequence NOT_LEADER = Forwarder.NOT_LEADER;
 
     public static final CharSequence IDEMPOTENCY_KEY = HttpHeaders.createOptimized("Idempotency-Key");
+    /** Response header of a batch, once a batch may have an idempotency key: the items that it may then have. */
+    public static final CharSequence KEYED_ITEMS_MAX = HttpHeaders.createOptimized("Ashlar-Keyed-Items-Max");
     /**
      * Request header with a lock's name and fencing token, as {@code name=token}. The write is applied only if the lock
      * is still held under that fencing token.

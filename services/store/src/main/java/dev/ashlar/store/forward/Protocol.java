@@ -73,6 +73,11 @@ public interface Protocol<Q, R> {
         return false;
     }
 
+    /** Whether a request has spent so long in stores that it must not be executed or sent any more. */
+    default boolean isTooOld(Q request) {
+        return false;
+    }
+
     /** Encodes requests. Those without {@link #batchBytes} come only with the others of the same call. */
     Message encode(int shard, List<Q> requests);
 

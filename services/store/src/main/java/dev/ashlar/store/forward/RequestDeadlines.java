@@ -13,7 +13,9 @@ public class RequestDeadlines {
     private static final long LOOK_MS = 250;
 
     private final Vertx vertx;
-    private final ThreadLocal<Deadlines> ofLoop = ThreadLocal.withInitial(this::make);
+    private final ThreadLocal<Loop> ofLoop = ThreadLocal.withInitial(this::make);
+
+    private record Loop(Deadlines deadlines, Freezes freezes) {}
 
     @Inject
     RequestDeadlines(Vertx vertx) {
@@ -22,12 +24,21 @@ public class RequestDeadlines {
 
     /** The entry expires after the write timeout, on this event loop, unless it is done. On an event loop only. */
     public void add(Deadlines.Entry entry, long nowNanos) {
-        ofLoop.get().add(entry, nowNanos);
+        ofLoop.get().deadlines().add(entry, nowNanos);
     }
 
-    private Deadlines make() {
-        Deadlines made = new Deadlines(Limits.WRITE_TIMEOUT_MS * 1_000_000);
-        vertx.setPeriodic(LOOK_MS, timer -> made.look(System.nanoTime()));
+    /** See {@link Freezes#arrivalNanos}. On an event loop only. */
+    public long arrivalNanos() {
+        return ofLoop.get().freezes().arrivalNanos(System.nanoTime());
+    }
+
+    private Loop make() {
+        Loop made = new Loop(new Deadlines(Limits.WRITE_TIMEOUT_MS * 1_000_000), new Freezes(System.nanoTime()));
+        vertx.setPeriodic(LOOK_MS, timer -> {
+            long nowNanos = System.nanoTime();
+            made.freezes().runs(nowNanos);
+            made.deadlines().look(nowNanos);
+        });
         return made;
     }
 }

@@ -195,10 +195,20 @@ final class ShardCall<Q, R> extends Deadlines.Entry {
 
     /** Finishes a call between two attempts when nobody waits for it any more. Returns whether it goes on. */
     private boolean goesOn() {
-        if (state != State.FINISHED && (isExpired || isCancelled.getAsBoolean())) {
+        if (state != State.FINISHED && (isExpired || isCancelled.getAsBoolean() || isTooOld())) {
             finish(all(Failure.expired(shard)));
         }
         return state != State.FINISHED;
+    }
+
+    /** After a freeze, an attempt may run before the timer that expires the call. */
+    private boolean isTooOld() {
+        for (int i = 0; i < pending.size(); i++) {
+            if (protocol.isTooOld(pending.get(i))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean mayRetry(Result<R> result) {
@@ -273,7 +283,7 @@ final class ShardCall<Q, R> extends Deadlines.Entry {
         }
         Failure unknown = isUnknown ? failure : Failure.unknown("an earlier attempt of the write got no response");
         String advice = effect == Effect.IDEMPOTENT_WRITE
-                ? " A retry with the same Idempotency-Key is safe."
+                ? " A retry with the same Idempotency-Key is safe within a minute."
                 : " Read the key before writing again, or use an Idempotency-Key to make retries safe.";
         return new Failure(Failure.Kind.UNKNOWN, unknown.detail() + advice);
     }

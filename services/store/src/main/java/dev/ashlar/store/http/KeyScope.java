@@ -44,6 +44,11 @@ public record KeyScope(String name, KeyspaceRef keyspace, int shards, Optional<B
         return backend.isEmpty() ? plain : KeyspacePath.in(name, plain);
     }
 
+    /** Counts further writes of an admitted batch against the keyspace's rate limit, even beyond it. */
+    public void chargeWrites(int writes) {
+        backend.ifPresent(named -> named.load().chargeWrites(writes));
+    }
+
     /** Counts one more write of a batch against the keyspace's rate limit, or throws {@code too_many_requests}. */
     public void countWrite() {
         if (backend.isPresent() && !backend.get().load().tryWrite()) {

@@ -34,6 +34,7 @@ import dev.ashlar.store.api.Fences;
 import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.forward.RequestDeadlines;
 import dev.ashlar.store.forward.command.CommandCall;
+import dev.ashlar.store.http.command.KeyedWrites;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.kv.row.ContentTypes;
@@ -58,7 +59,9 @@ public class KvRoute {
     private static final CallPath PATH = CallPath.of(HttpCall.GET_KEY);
     static final String PREFIX = PATH.prefix();
     private static final CallPath TTL_PATH = CallPath.of(HttpCall.RENEW_TTL);
-    private static final Set<String> PUT_PARAMETERS = Set.of("ttl", "lease");
+    private static final Set<String> PUT_PARAMETERS = Set.of("ttl", "lease", KeyedWrites.REPLAY);
+    private static final Set<String> DELETE_PARAMETERS = Set.of(KeyedWrites.REPLAY);
+    private static final Set<String> RENEW_PARAMETERS = Set.of("ttl", KeyedWrites.REPLAY);
 
     private final Vertx vertx;
     private final KeyScopes scopes;
@@ -70,6 +73,7 @@ public class KvRoute {
     private final ConnectionDrain connectionDrain;
     private final AccessRoute access;
     private final RequestDeadlines deadlines;
+    private final KeyedWrites keyed;
 
     @Inject
     KvRoute(
@@ -82,7 +86,9 @@ public class KvRoute {
             KeyspaceWatches watches,
             ConnectionDrain connectionDrain,
             AccessRoute access,
-            RequestDeadlines deadlines) {
+            RequestDeadlines deadlines,
+            KeyedWrites keyed) {
+        this.keyed = keyed;
         this.connectionDrain = connectionDrain;
         this.access = access;
         this.deadlines = deadlines;
@@ -195,33 +201,35 @@ public class KvRoute {
             throw new ApiException(
                     ErrorCode.INVALID_ARGUMENT, "a put takes a ttl or a lease, not both. Nothing was changed");
         }
+        boolean isReplay = keyed.isReplay(request, query);
         bodies.read(
                 request,
                 value -> writes.write(
                         exchange,
                         new KvCommand.Put(empty.key(), value, contentType, precondition, ttlMs),
                         leased,
+                        isReplay,
                         scope.author()),
                 exchange::fail);
     }
 
     private void delete(PendingRequest exchange, KeyScope scope, Precondition precondition) {
-        QueryString.parse(exchange.request().query(), Set.of());
+        QueryString query = QueryString.parse(exchange.request().query(), DELETE_PARAMETERS);
         KvCommand delete = new KvCommand.Delete(exchange.key(), precondition);
         check(exchange, delete);
-        writes.write(exchange, delete, Optional.empty(), scope.author());
+        writes.write(exchange, delete, Optional.empty(), keyed.isReplay(exchange.request(), query), scope.author());
     }
 
     private void renew(PendingRequest exchange, KeyScope scope, Precondition precondition) {
-        long ttlMs = QueryString.parse(exchange.request().query(), Set.of("ttl"))
-                .durationMs("ttl", Limits.TTL_MS_MIN, Limits.TTL_MS_MAX, 0);
+        QueryString query = QueryString.parse(exchange.request().query(), RENEW_PARAMETERS);
+        long ttlMs = query.durationMs("ttl", Limits.TTL_MS_MIN, Limits.TTL_MS_MAX, 0);
         if (ttlMs == 0) {
             throw new ApiException(
                     ErrorCode.INVALID_ARGUMENT, "a renewal needs the new ttl, such as ?ttl=30s. Nothing was changed");
         }
         KvCommand renew = new KvCommand.Renew(exchange.key(), precondition, ttlMs);
         check(exchange, renew);
-        writes.write(exchange, renew, Optional.empty(), scope.author());
+        writes.write(exchange, renew, Optional.empty(), keyed.isReplay(exchange.request(), query), scope.author());
     }
 
     private void check(PendingRequest exchange, KvCommand command) {

@@ -21,6 +21,7 @@ import dev.ashlar.store.forward.Result;
 import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.forward.command.CommandProtocol;
 import dev.ashlar.store.http.command.HttpChanges;
+import dev.ashlar.store.http.command.KeyedWrites;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.Precondition;
@@ -35,15 +36,18 @@ public class Writes {
     private final LeaderClient leader;
     private final CommandProtocol commands;
     private final Membership membership;
+    private final KeyedWrites keyed;
 
     /**
      * The state shared by all attempts at a write: the HTTP request, the lease, the author, and the start time that limits retries.
      * A write may take several attempts if, for example, {@code If-Match} lists several revisions.
      */
-    private record Write(PendingRequest exchange, Optional<LeasedPut> leased, Author author, long beganNanos) {}
+    private record Write(
+            PendingRequest exchange, Optional<LeasedPut> leased, boolean isReplay, Author author, long beganNanos) {}
 
     @Inject
-    Writes(LeaderClient leader, CommandProtocol commands, Membership membership) {
+    Writes(LeaderClient leader, CommandProtocol commands, Membership membership, KeyedWrites keyed) {
+        this.keyed = keyed;
         this.leader = leader;
         this.commands = commands;
         this.membership = membership;
@@ -53,9 +57,10 @@ public class Writes {
      * Executes a put, renewal or delete, and sends the response.
      *
      * @param leased present for a put that attaches its key to a lease
+     * @param isReplay whether the request asks for the stored response only
      */
-    void write(PendingRequest exchange, KvCommand command, Optional<LeasedPut> leased, Author author) {
-        attempt(new Write(exchange, leased, author, System.nanoTime()), command);
+    void write(PendingRequest exchange, KvCommand command, Optional<LeasedPut> leased, boolean isReplay, Author author) {
+        attempt(new Write(exchange, leased, isReplay, author, System.nanoTime()), command);
     }
 
     private void attempt(Write write, KvCommand command) {
@@ -71,7 +76,9 @@ public class Writes {
         }
         CommandCall call;
         try {
-            call = new CommandCall(command, exchange.idempotencyKey(), exchange.fence(), exchange.keyspace());
+            call = keyed.arrived(
+                    new CommandCall(command, exchange.idempotencyKey(), exchange.fence(), exchange.keyspace()),
+                    write.isReplay());
         } catch (ApiException refused) {
             exchange.fail(refused);
             return;
@@ -105,6 +112,7 @@ public class Writes {
                 }
             }
             case KvResult.TxnDone other -> throw otherCommand(other);
+            case KvResult.BatchDone other -> throw otherCommand(other);
             case KvResult.RangeDeleted other -> throw otherCommand(other);
             case KvResult.LockHeld other -> throw otherCommand(other);
             case KvResult.LockRefused other -> throw otherCommand(other);

@@ -6,7 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvEnvelope;
 import dev.ashlar.store.kv.command.KvResult;
@@ -27,6 +29,9 @@ import dev.ashlar.store.kv.row.ShardCounters;
  *       which the first refers to it and the others are empty. There are {@code answersMax} places: a new answer evicts
  *       the oldest, and every command deletes a few expired ones. So the bytes are bounded, too, and the content
  *       depends on the log alone and is the same on every replica (S3).
+ *   <li>From data format 5 on, no answer is evicted while it is younger than {@link Limits#IDEMPOTENCY_YOUNG_MS}. The
+ *       window then grows beyond {@code answersMax}, as far as the leader's {@link ResponseBudget} lets it, and shrinks
+ *       by a few places with every later command.
  *   <li>A key that was used again after its window has an older place, too. Deleting that place leaves the newer answer
  *       alone, since the answer contains its own number.
  * </ol>
@@ -46,15 +51,20 @@ final class IdempotencyWindow {
     private static final int PRUNED_PER_COMMAND_MAX = 4;
     private static final long UNKNOWN = -1;
 
+    /** Size of a place without its name: the row's key, and the time. */
+    private static final int ORDER_ROW_BYTES = 16;
+
     private record Answer(long number, long atMs, long requestHash, KvResult result) {}
 
     private final Table table;
     private final long answersMax;
     private final long windowMs;
+    private final ResponseBudget budget;
     /** Time of the oldest answer. This cache saves a read per command, and can be rebuilt from the rows. */
     private long oldestAtMs = UNKNOWN;
 
-    IdempotencyWindow(Table table, long answersMax, long windowMs) {
+    IdempotencyWindow(Table table, long answersMax, long windowMs, ResponseBudget budget) {
+        this.budget = budget;
         this.table = table;
         this.answersMax = answersMax;
         this.windowMs = windowMs;
@@ -65,17 +75,28 @@ final class IdempotencyWindow {
         oldestAtMs = UNKNOWN;
     }
 
-    /** Deletes a few expired answers. */
+    /** Deletes a few answers that have expired, or that are beyond {@code answersMax} and no longer young. */
     void prune(ShardCounters counters) throws IOException {
         for (int i = 0; i < PRUNED_PER_COMMAND_MAX && counters.firstAnswer < counters.nextAnswer; i++) {
-            if (oldestAtMs == UNKNOWN) {
-                oldestAtMs = order(counters.firstAnswer).varint();
-            }
-            if (oldestAtMs + windowMs > counters.timeMs) {
+            long ageMs = oldestAgeMs(counters);
+            if (ageMs < windowMs && !(isOverfull(counters) && ageMs >= Limits.IDEMPOTENCY_YOUNG_MS)) {
                 return;
             }
             forgetOldest(counters);
         }
+    }
+
+    /** The window must not be empty. */
+    private long oldestAgeMs(ShardCounters counters) throws IOException {
+        if (oldestAtMs == UNKNOWN) {
+            oldestAtMs = order(counters.firstAnswer).varint();
+        }
+        return counters.timeMs - oldestAtMs;
+    }
+
+    /** Only commands of data format 5 make a window overfull, so no log of an earlier release meets that state. */
+    private boolean isOverfull(ShardCounters counters) {
+        return counters.nextAnswer - counters.firstAnswer > answersMax;
     }
 
     /** Returns the first answer to this request, a refusal when the key was used for another request, or nothing. */
@@ -107,13 +128,17 @@ final class IdempotencyWindow {
                 || isRejected(result, ErrorCode.KEYSPACE_FULL)
                 || isRejected(result, ErrorCode.RESTORING);
         boolean lockLost = envelope.format() >= 2 && isRejected(result, ErrorCode.FENCED);
-        boolean harmless = envelope.command() instanceof KvCommand.Txn txn && txn.readsOnly();
         // A keyspace that is closed now may be open for the retry.
         boolean closed = !envelope.keyspace().isKeyTable()
                 && (isRejected(result, ErrorCode.CONFLICT)
                         || isRejected(result, ErrorCode.FORBIDDEN)
                         || isRejected(result, ErrorCode.NO_LEADER));
-        return !tryAgain && !lockLost && !harmless && !closed;
+        return !tryAgain && !lockLost && !isHarmless(envelope) && !closed;
+    }
+
+    /** Whether a request can change nothing. */
+    static boolean isHarmless(KvEnvelope envelope) {
+        return envelope.command() instanceof KvCommand.Txn txn && txn.readsOnly();
     }
 
     private static boolean isRejected(KvResult result, ErrorCode code) {
@@ -130,10 +155,19 @@ final class IdempotencyWindow {
         KvResultCodec.write(answer, result);
         byte[] row = answer.toBytes();
         long places = Math.min(1 + row.length / Limits.IDEMPOTENCY_PLACE_BYTES, answersMax);
-        while (number + places - counters.firstAnswer > answersMax) {
+        // A leader that has not heard of the finalization yet must not empty an overfull window.
+        boolean keepsYoung = envelope.format() >= DataDirectory.FORMAT_5 || isOverfull(counters);
+        for (long evicted = 0; evicted < places && number + places - counters.firstAnswer > answersMax; evicted++) {
+            if (keepsYoung && oldestAgeMs(counters) < Limits.IDEMPOTENCY_YOUNG_MS) {
+                break;
+            }
             forgetOldest(counters);
         }
         byte[] name = name(envelope);
+        if (keepsYoung) {
+            long bytes = row.length + 2L * name.length + places * ORDER_ROW_BYTES;
+            budget.add(envelope.keyspace().tenant(), bytes, counters.timeMs);
+        }
         table.put(row(name), row);
         table.put(Rows.answerOrder(number), order(counters.timeMs, name));
         for (long empty = number + 1; empty < number + places; empty++) {
@@ -142,14 +176,23 @@ final class IdempotencyWindow {
         counters.nextAnswer += places;
     }
 
-    /** The idempotency key. That of a keyspace begins with a byte that no UTF-8 has, and the number of the keyspace. */
+    /** The key of the row in which the answer for an idempotency key is stored. */
+    static byte[] row(KeyspaceRef keyspace, String idempotencyKey) {
+        return row(name(keyspace, idempotencyKey));
+    }
+
     private static byte[] name(KvEnvelope envelope) {
-        byte[] key = envelope.idempotencyKey().getBytes(StandardCharsets.UTF_8);
-        return envelope.keyspace().isKeyTable()
+        return name(envelope.keyspace(), envelope.idempotencyKey());
+    }
+
+    /** The idempotency key. That of a keyspace begins with a byte that no UTF-8 has, and the number of the keyspace. */
+    private static byte[] name(KeyspaceRef keyspace, String idempotencyKey) {
+        byte[] key = idempotencyKey.getBytes(StandardCharsets.UTF_8);
+        return keyspace.isKeyTable()
                 ? key
                 : ByteBuffer.allocate(1 + Integer.BYTES + key.length)
                         .put((byte) 0xff)
-                        .putInt(envelope.keyspace().number())
+                        .putInt(keyspace.number())
                         .put(key)
                         .array();
     }

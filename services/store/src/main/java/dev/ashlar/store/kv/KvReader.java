@@ -56,6 +56,12 @@ public interface KvReader extends KeyReader, KeyspaceReader {
     /** Time when the next key or lock expires, in milliseconds since 1970; {@link Long#MAX_VALUE} when none does. */
     long nextExpiryMs() throws IOException;
 
+    /**
+     * Whether the leader may propose a write with an idempotency key: the keyspace is within its budget of young
+     * responses, or the write is a retry whose response is stored already.
+     */
+    boolean hasRoomForResponse(KeyspaceRef keyspace, String idempotencyKey, long nowMs) throws IOException;
+
     /** The state of the key table as readers can see it. Costs a volatile read. */
     KeyTableStatus keyTable();
 

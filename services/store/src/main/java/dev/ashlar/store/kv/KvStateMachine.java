@@ -2,6 +2,7 @@ package dev.ashlar.store.kv;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,7 +43,8 @@ import dev.ashlar.store.kv.row.ShardCounters;
  *
  * <ol>
  *   <li>The shard's time becomes the command's stamp, unless it is already later.
- *   <li>A request whose idempotency key has an answer gets that answer and changes nothing (S4).
+ *   <li>A request whose idempotency key has an answer gets that answer and changes nothing (S4). A replay changes
+ *       nothing in any case.
  *   <li>The precondition is checked against the key as the previous commands have left it, including those of this
  *       turn.
  *   <li>A mutation takes the next revision, and a command that changes nothing takes none, so revisions have no gaps.
@@ -98,10 +100,11 @@ public final class KvStateMachine extends KeyspaceStateMachine {
         super(resources, cache, directory, FIRST_VERSION, FORMAT_5_VERSION);
         this.older = older;
         this.windows = windows;
-        reader = new ShardReader(database(), visibleKeyspaces(), older, expiries);
+        ResponseBudget responses = new ResponseBudget(Limits.IDEMPOTENCY_YOUNG_BYTES_MAX);
+        reader = new ShardReader(database(), visibleKeyspaces(), older, expiries, responses);
         costs = new ShardCosts(reader, DeletionSize.bytesMax());
         TurnTable rows = new TurnTable();
-        idempotency = new IdempotencyWindow(rows, windows.answersMax(), windows.answerMs());
+        idempotency = new IdempotencyWindow(rows, windows.answersMax(), windows.answerMs(), responses);
         history = new History(windows.history(), walk -> walkCold(walk::run));
         locks = new LockTable(rows, history, expiries.locks());
         open();
@@ -271,11 +274,31 @@ public final class KvStateMachine extends KeyspaceStateMachine {
         if (before.isPresent()) {
             return before.get();
         }
-        KvResult result = execute(envelope);
+        if (envelope.isReplay() && !IdempotencyWindow.isHarmless(envelope)) {
+            return KvResult.NOT_STORED;
+        }
+        KvResult result =
+                envelope.command() instanceof KvCommand.Batch batch ? executeEach(envelope, batch) : execute(envelope);
         if (IdempotencyWindow.keeps(envelope, result)) {
             idempotency.remember(envelope, result, counters);
         }
         return result;
+    }
+
+    /**
+     * Executes each write of a batch as a command of its own. If all are refused with a result that is not stored, the
+     * batch has that result, so that a retry is executed.
+     */
+    private KvResult executeEach(KvEnvelope envelope, KvCommand.Batch batch) throws IOException {
+        List<KvResult> results = new ArrayList<>(batch.writes().size());
+        boolean isKept = false;
+        for (KvCommand write : batch.writes()) {
+            KvResult result = execute(envelope.with(write));
+            keys.store().endCommand();
+            isKept |= IdempotencyWindow.keeps(envelope, result);
+            results.add(result);
+        }
+        return isKept ? new KvResult.BatchDone(results) : results.getFirst();
     }
 
     private KvResult execute(KvEnvelope envelope) throws IOException {
@@ -330,6 +353,7 @@ public final class KvStateMachine extends KeyspaceStateMachine {
             case KvCommand.ExpireLock expire -> locks.expire(expire, counters);
             case KvCommand.Closing closing -> keys.setClosed(closing.isClosed());
             case KvCommand.Raise raise -> raise(raise.revision());
+            case KvCommand.Batch _ -> throw new IllegalStateException("a batch has an idempotency key");
             case KvCommand.FindLocks question -> new KvResult.HeldLocks(List.of(), false);
         };
     }

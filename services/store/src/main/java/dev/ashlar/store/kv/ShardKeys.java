@@ -234,6 +234,7 @@ final class ShardKeys {
             case KvCommand.Delete _,
                     KvCommand.Renew _,
                     KvCommand.Txn _,
+                    KvCommand.Batch _,
                     KvCommand.DeleteRange _,
                     KvCommand.DeleteKeys _ -> true;
             case KvCommand.Expire _,

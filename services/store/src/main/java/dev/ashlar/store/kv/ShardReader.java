@@ -20,6 +20,7 @@ import dev.ashlar.raft.state.StateView;
 import dev.ashlar.store.keyspace.KeyspaceStateReader;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.kv.command.HeldLock;
+import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.LockHolder;
@@ -45,6 +46,7 @@ import dev.ashlar.store.kv.scan.ScanRequest;
 public final class ShardReader extends KeyspaceStateReader implements KvReader {
     private final OlderFormats older;
     private final Expiries expiries;
+    private final ResponseBudget responses;
     private volatile KeyTableStatus visibleKeyTable = KeyTableStatus.NONE;
     private volatile long visibleRevision;
     private volatile long visibleTimeMs;
@@ -53,8 +55,14 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
     /** View at a {@code VerifyCommand}, until it is taken. */
     private final AtomicReference<KvView> dueVerification = new AtomicReference<>();
 
-    ShardReader(StateDatabase database, VisibleKeyspaces keyspaces, OlderFormats older, Expiries expiries) {
+    ShardReader(
+            StateDatabase database,
+            VisibleKeyspaces keyspaces,
+            OlderFormats older,
+            Expiries expiries,
+            ResponseBudget responses) {
         super(database, keyspaces);
+        this.responses = responses;
         this.older = older;
         this.expiries = expiries;
     }
@@ -89,6 +97,14 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
 
     List<Region> regions() throws IOException {
         return ShardRegions.of(newestRows());
+    }
+
+    @Override
+    public boolean hasRoomForResponse(KeyspaceRef keyspace, String idempotencyKey, long nowMs) throws IOException {
+        return responses.hasRoom(keyspace.tenant(), nowMs)
+                || newestRows()
+                        .get(IdempotencyWindow.row(keyspace, idempotencyKey))
+                        .isPresent();
     }
 
     @Override

@@ -365,6 +365,29 @@ class LeaderClientTest {
     }
 
     @Test
+    void aWriteThatAFreezeHasHeldInTheQueueIsNotSent() {
+        Future<Result<String>> result = store.client.send(store, 0, "once", LeaderClient.NEVER_CANCELLED);
+
+        store.tooOld = "once";
+        store.pass(0);
+
+        assertThat(sent).isEmpty();
+        assertThat(kindOf(result.result())).isEqualTo(Kind.EXPIRED);
+    }
+
+    @Test
+    void aWriteThatAFreezeHasHeldBetweenItsAttemptsKeepsItsUnknownOutcome() {
+        Future<Result<String>> result = store.send("once");
+        sent.getLast().lose();
+
+        store.tooOld = "once";
+        store.pass(PAUSE_MS);
+
+        assertThat(sent).hasSize(1);
+        assertThat(kindOf(result.result())).isEqualTo(Kind.UNKNOWN);
+    }
+
+    @Test
     void onlyTheEndOfAListIsSentAgain() {
         Future<List<Result<String>>> results = sendAll("a", "b", "c", "d");
 

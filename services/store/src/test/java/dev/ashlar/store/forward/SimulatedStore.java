@@ -68,6 +68,7 @@ final class SimulatedStore implements Protocol<String, String> {
     final LeaderChanges changes;
     String frozen = "nobody";
     String leader = "a:1";
+    String tooOld = "nothing";
     Function<List<String>, Optional<Future<List<Result<String>>>>> here = _ -> Optional.empty();
 
     private final Queue<Task> tasks =
@@ -192,6 +193,11 @@ final class SimulatedStore implements Protocol<String, String> {
     @Override
     public int keyspace(String request) {
         return request.contains("@") ? Integer.parseInt(request.substring(request.indexOf('@') + 1)) : 0;
+    }
+
+    @Override
+    public boolean isTooOld(String request) {
+        return request.equals(tooOld);
     }
 
     @Override

@@ -2,11 +2,14 @@ package dev.ashlar.cli;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import dev.ashlar.client.http.IdempotencyKeys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +21,19 @@ class KeysOnTheCommandLineTest {
     @AfterEach
     void close() {
         store.close();
+    }
+
+    @Test
+    void theAdvisedRetryOfLongAgoOnlyAsksForTheStoredResponse() {
+        store.refuses(504, "timeout", "no response is stored");
+        String key = IdempotencyKeys.at(System.currentTimeMillis() - 60_000);
+
+        for (String command : List.of("put a 1", "del a", "del a --prefix", "txn --put a=1")) {
+            Ran ran = Ran.ashlar((command + " --idempotency-key " + key + " -e " + store.url()).split(" "));
+
+            assertThat(ran.err()).contains("the outcome of the write is unknown", "no response is stored");
+        }
+        assertThat(store.asked).hasSize(4).allMatch(asked -> (asked.uri() + asked.body()).contains("replay"));
     }
 
     @Test

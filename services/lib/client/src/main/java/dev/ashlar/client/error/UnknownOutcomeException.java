@@ -4,7 +4,8 @@ import java.util.Optional;
 
 /**
  * Thrown when no response has told whether a write was applied. The write may also still be applied later. Read the
- * key, or repeat the write within an hour with the same {@linkplain #idempotencyKey idempotency key}.
+ * key, or repeat the write with the same {@linkplain #idempotencyKey idempotency key}. A key that the client has
+ * generated is never applied twice. Repeat a key of your own within a minute.
  */
 public final class UnknownOutcomeException extends AshlarException {
     private static final long serialVersionUID = 1;

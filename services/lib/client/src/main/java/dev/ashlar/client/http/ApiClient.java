@@ -103,8 +103,20 @@ public final class ApiClient implements AutoCloseable {
 
     /** Like {@link #send(Call)}, with the given route. */
     public Answer send(Call call, Route route) throws InterruptedException {
-        return new Attempts(transport, connection, patient, closed, withCommonHeaders(call), route, onFailedAttempt)
-                .run();
+        return send(transport, withCommonHeaders(call), route, newAge(call));
+    }
+
+    /** Like {@link #send(Call)}, for a batch with idempotency keys. All calls with the same keys share one age. */
+    public Answer send(Call call, RetryAge age) throws InterruptedException {
+        return send(transport, withCommonHeaders(call), Route.inOrder(connection.endpoints()), Optional.of(age));
+    }
+
+    private Answer send(Transport via, Call call, Route route, Optional<RetryAge> age) throws InterruptedException {
+        return new Attempts(via, connection, patient, closed, call, route, age, onFailedAttempt).run();
+    }
+
+    private static Optional<RetryAge> newAge(Call call) {
+        return call.idempotencyKey().map(key -> new RetryAge());
     }
 
     /**
@@ -112,9 +124,7 @@ public final class ApiClient implements AutoCloseable {
      */
     public Answer sendGathered(Call call, Route route) throws InterruptedException {
         // A batch does not carry the headers of its calls, so writes are not batched while there are common headers.
-        return commonHeaders.isEmpty()
-                ? new Attempts(gathered, connection, patient, closed, call, route, onFailedAttempt).run()
-                : send(call, route);
+        return commonHeaders.isEmpty() ? send(gathered, call, route, newAge(call)) : send(call, route);
     }
 
     /** Sends a call to one server. The only retry is that with a new token, after a refusal of the old one. */

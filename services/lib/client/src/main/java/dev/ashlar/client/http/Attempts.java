@@ -32,6 +32,8 @@ import dev.ashlar.client.error.UnreachableException;
  *       applied if one of its attempts lost its connection or had an unknown outcome. Then only a response that also
  *       holds for that attempt ({@link Verdict#DECIDED}) settles the outcome. Without such a response the outcome is
  *       unknown, whatever error a later attempt got.
+ *   <li>Once the {@link RetryAge} of a write is late, an attempt asks only for the stored response. If the store has
+ *       none, or does not know that request, the outcome is unknown.
  * </ol>
  */
 final class Attempts {
@@ -39,6 +41,8 @@ final class Attempts {
     private static final long PAUSE_MS_MAX = 1_000;
     private static final long TRY_MS_MIN = 1_000;
     private static final long LAST_TRY_MS = 500;
+    private static final String TOO_LATE = "it was not sent again, since a retry after "
+            + RetryAge.LATE_MS / 1_000 + " s could be applied twice.";
 
     private final Transport transport;
     private final Connection connection;
@@ -46,6 +50,7 @@ final class Attempts {
     private final CountDownLatch closed;
     private final Call call;
     private final Route route;
+    private final Optional<RetryAge> age;
     private final Runnable onFailure;
     private final long lastTryMs;
     private final Failures failures = new Failures();
@@ -57,6 +62,7 @@ final class Attempts {
 
     /**
      * @param closed a latch that is released when the client is closed
+     * @param age empty for a call without idempotency keys
      * @param onFailure runs after each attempt that has failed in a way that allows a retry
      */
     Attempts(
@@ -66,12 +72,18 @@ final class Attempts {
             CountDownLatch closed,
             Call call,
             Route route,
+            Optional<RetryAge> age,
             Runnable onFailure) {
         this.transport = transport;
         this.connection = connection;
         this.patient = patient;
         this.closed = closed;
-        this.call = call;
+        boolean isRepeated = call.headers().containsKey(IdempotencyKeys.REPEATED);
+        if (isRepeated) {
+            IdempotencyKeys.timeMs(call.idempotencyKey().orElseThrow()).ifPresent(age.orElseThrow()::repeats);
+        }
+        this.call = isRepeated ? call.without(IdempotencyKeys.REPEATED) : call;
+        this.age = age;
         this.route = route;
         this.onFailure = onFailure;
         Duration timeout = route.timeLimit()
@@ -118,9 +130,12 @@ final class Attempts {
             long leftMs = leftMs();
             long limitMs = round.isEmpty() ? leftMs : shareMs(leftMs);
             Optional<String> token = connection.bearer();
+            boolean isReplay = beginAttempt();
             try {
-                Answer answer =
-                        transport.send(endpoint, call, Duration.ofMillis(Math.max(1, Math.min(limitMs, attemptMs))));
+                Answer answer = transport.send(
+                        endpoint,
+                        isReplay ? call.replay() : call,
+                        Duration.ofMillis(Math.max(1, Math.min(limitMs, attemptMs))));
                 arrived = true;
                 route.answered(endpoint, answer);
                 if (Problem.refusesToken(answer) && awaitNewToken(token)) {
@@ -129,8 +144,12 @@ final class Attempts {
                     continue;
                 }
                 Verdict verdict = Verdict.of(answer);
+                if (isReplay && !isStored(answer) && !mayBeStoredElsewhere(answer)) {
+                    throw Problem.unknown(call, TOO_LATE + " The request for its stored response got: "
+                            + Problem.parse(answer).detail());
+                }
                 if (call.writes() && verdict.leavesUnknown()) {
-                    unknown = unknown.or(() -> Optional.of(Problem.parse(answer).detail()));
+                    becomesUnknown(Problem.parse(answer).detail());
                 }
                 if (!verdict.comesLater()) {
                     return Optional.of(answer);
@@ -149,12 +168,40 @@ final class Attempts {
                 if (!Failures.neverArrived(failure)) {
                     arrived = true;
                     if (call.writes()) {
-                        unknown = unknown.or(() -> Optional.of("the connection was lost: " + failures + "."));
+                        becomesUnknown("the connection was lost: " + failures + ".");
                     }
                 }
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns whether the attempt must ask for the stored response only. Throws if the call cannot do that. */
+    private boolean beginAttempt() {
+        age.ifPresent(RetryAge::attemptBegins);
+        if (age.isEmpty() || !age.get().isLate()) {
+            return false;
+        }
+        if (call.idempotencyKey().isEmpty()) {
+            throw Problem.unknown(call, TOO_LATE);
+        }
+        becomesUnknown(TOO_LATE);
+        return true;
+    }
+
+    private void becomesUnknown(String why) {
+        unknown = unknown.or(() -> Optional.of(why));
+        age.ifPresent(RetryAge::outcomeIsUnknown);
+    }
+
+    /** Whether a response to a replay is the stored one. Any other error may be about the replay itself. */
+    private static boolean isStored(Answer answer) {
+        return answer.ok() || answer.status() == 412 || Problem.isNotFound(answer);
+    }
+
+    /** Whether another attempt of a replay may succeed. A store that has no response says {@code timeout}. */
+    private static boolean mayBeStoredElsewhere(Answer answer) {
+        return Verdict.of(answer).comesLater() && !Problem.parse(answer).code().equals("timeout");
     }
 
     /** Whether there is a new token. The wait does not count against the timeout, since a person may have to log in. */

@@ -163,6 +163,12 @@ public final class Load {
         return count(rate.take(System.nanoTime()));
     }
 
+    /** Counts further writes of an admitted batch that cannot be refused in part. Later requests pay for an excess. */
+    public void chargeWrites(int writes) {
+        rate.charge(writes, System.nanoTime());
+        begun.add(writes);
+    }
+
     private boolean count(boolean isAdmitted) {
         (isAdmitted ? begun : refused).increment();
         return isAdmitted;

@@ -25,6 +25,12 @@ final class Rate {
         partNanos = perSecond == 0 ? 0 : SECOND_NANOS / perSecond;
     }
 
+    /** Counts requests, even beyond the limit. */
+    void charge(int requests, long nowNanos) {
+        long nanos = requests * partNanos;
+        usedUpNanos.updateAndGet(before -> (before - nowNanos > 0 ? before : nowNanos) + nanos);
+    }
+
     /** Counts a request, or returns false when it is beyond the limit. */
     boolean take(long nowNanos) {
         long part = partNanos;

@@ -32,6 +32,16 @@ class RateTest {
     }
 
     @Test
+    void laterRequestsPayForABatchBeyondTheLimit() {
+        rate.limit(10);
+
+        rate.charge(100, START);
+
+        assertThat(taken(1_000, after(5))).isZero();
+        assertThat(taken(1_000, after(6))).isEqualTo(10);
+    }
+
+    @Test
     void withoutALimitAllAreTakenUntilThereIsOne() {
         assertThat(taken(100_000, START)).isEqualTo(100_000);
 

@@ -6,6 +6,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -36,6 +38,11 @@ import dev.ashlar.store.kv.command.TxnOp;
 public class CommandProtocol implements Protocol<CommandCall, KvResult> {
     /** Detail of the 400 by which every release refuses a command that it does not know. */
     public static final String UNKNOWN_COMMAND = "the body is not a valid list of commands";
+
+    /** Header with the time that the oldest keyed write of a message has spent in stores, in milliseconds. */
+    private static final String AGE = "Ashlar-Age-Ms";
+
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,12}");
 
     /** Compares and steps of a transaction that may share a message. */
     private static final int SHORT_TXN_ROWS = 8;
@@ -111,12 +118,30 @@ public class CommandProtocol implements Protocol<CommandCall, KvResult> {
     }
 
     @Override
+    public boolean isTooOld(CommandCall call) {
+        return call.isTooOld();
+    }
+
+    /** The time that the keyed writes of a message have spent in the store that sent it; 0 if that does not say. */
+    public static long ageNanos(MultiMap headers) {
+        String ageMs = headers.get(AGE);
+        return ageMs == null || !NUMBER.matcher(ageMs).matches() ? 0 : TimeUnit.MILLISECONDS.toNanos(Long.parseLong(ageMs));
+    }
+
+    @Override
     public Message encode(int shard, List<CommandCall> calls) {
+        MultiMap headers = MultiMap.caseInsensitiveMultiMap();
+        long ageMs = 0;
+        for (CommandCall call : calls) {
+            ageMs = call.attempt().isPresent() ? Math.max(ageMs, call.attempt().get().ageMs()) : ageMs;
+        }
+        if (ageMs > 0) {
+            headers.set(AGE, Long.toString(ageMs));
+        }
         return new Message(
                 HttpMethod.POST,
                 "/internal/v1/shards/" + shard + "/commands",
-                KeyspaceHeader.set(
-                        MultiMap.caseInsensitiveMultiMap(), calls.isEmpty() ? 0 : keyspace(calls.getFirst())),
+                KeyspaceHeader.set(headers, calls.isEmpty() ? 0 : keyspace(calls.getFirst())),
                 Buffer.buffer(CommandWire.calls(calls)));
     }
 

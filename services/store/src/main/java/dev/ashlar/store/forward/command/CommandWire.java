@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 
 import dev.ashlar.raft.Command;
-import dev.ashlar.store.kv.command.FencingToken;
 import dev.ashlar.store.kv.command.KvFrames;
 
 /** Commands and their outcomes between stores, as bytes. Pure. */
@@ -17,13 +16,18 @@ public final class CommandWire {
     static byte[] calls(List<CommandCall> calls) {
         List<byte[]> frames = new ArrayList<>(calls.size());
         for (CommandCall call : calls) {
-            frames.add(KvFrames.command(call.command(), call.idempotencyKey(), call.fence(), call.keyspace()));
+            frames.add(KvFrames.command(new KvFrames.Sent(
+                    call.command(), call.idempotencyKey(), call.fence(), call.keyspace(), call.isReplay())));
         }
         return KvFrames.join(frames);
     }
 
-    /** Nothing when the bytes are no list of commands that this version knows. */
-    public static Optional<List<CommandCall>> readCalls(byte[] bytes) {
+    /**
+     * Nothing when the bytes are no list of commands that this version knows.
+     *
+     * @param arrivedNanos see {@link Attempt}
+     */
+    public static Optional<List<CommandCall>> readCalls(byte[] bytes, long arrivedNanos) {
         Optional<List<byte[]>> frames = KvFrames.split(bytes);
         if (frames.isEmpty()) {
             return Optional.empty();
@@ -34,12 +38,11 @@ public final class CommandWire {
             if (sent.isEmpty()) {
                 return Optional.empty();
             }
-            Optional<FencingToken> fence = sent.get().fence();
-            calls.add(new CommandCall(
-                    sent.get().command(),
-                    sent.get().idempotencyKey(),
-                    fence,
-                    sent.get().keyspace()));
+            KvFrames.Sent one = sent.get();
+            Optional<Attempt> attempt = one.idempotencyKey().isPresent()
+                    ? Optional.of(new Attempt(one.isReplay(), arrivedNanos))
+                    : Optional.empty();
+            calls.add(new CommandCall(one.command(), one.idempotencyKey(), one.fence(), one.keyspace(), attempt));
         }
         return Optional.of(calls);
     }

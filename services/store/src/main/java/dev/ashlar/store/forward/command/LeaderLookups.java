@@ -90,18 +90,16 @@ public class LeaderLookups {
     }
 
     /** Deletes one part of a range; {@code told} gets {@link KvResult.RangeDeleted}. */
-    void delete(
-            Replica replica,
-            KeyspaceRef keyspace,
-            KvCommand.DeleteRange range,
-            Optional<String> idempotencyKey,
-            int format,
-            KvCallback told) {
+    void delete(Replica replica, CommandCall call, KvCommand.DeleteRange range, int format, KvCallback told) {
+        KeyspaceRef keyspace = call.keyspace();
+        Optional<String> idempotencyKey = call.idempotencyKey();
         whenLeading(replica, keyspace.tenant(), searches, told, () -> {
             RangeKeys found = replica.kv().keys(keyspace).rangeKeys(range);
             if (idempotencyKey.isPresent()) {
-                replica.group()
-                        .submit(KvSubmission.ofRange(
+                LogGate.submit(
+                        replica,
+                        call,
+                        KvSubmission.ofRange(
                                 range, found, format, replica.nowMs(), idempotencyKey.get(), keyspace, told));
             } else if (found.keys().isEmpty()) {
                 told.applied(new KvResult.RangeDeleted(0, found.boundary(), found.lastKey()));

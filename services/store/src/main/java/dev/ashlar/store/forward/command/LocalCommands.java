@@ -122,7 +122,7 @@ public class LocalCommands {
             throw KeyTableStatus.closedError();
         }
         if (call.command() instanceof KvCommand.DeleteRange range && LeaderLookups.isSearch(call)) {
-            lookups.delete(replica, call.keyspace(), range, call.idempotencyKey(), replicas.format(), told);
+            lookups.delete(replica, call, range, replicas.format(), told);
         } else if (call.command() instanceof KvCommand.Txn txn && LeaderLookups.isRead(call)) {
             read(replica, call.keyspace(), txn, told, collector);
         } else if (call.command() instanceof KvCommand.FindLocks question) {
@@ -131,8 +131,10 @@ public class LocalCommands {
                 && LockGuard.applies(replica, replicas.format(), call)) {
             guard.acquire(replica, replicas.format(), lock, told);
         } else {
-            withMemory(expectedMemory(replica, call), call.keyspace(), collector, told, () -> replica.group()
-                    .submit(KvSubmission.of(
+            withMemory(expectedMemory(replica, call), call.keyspace(), collector, told, () -> LogGate.submit(
+                    replica,
+                    call,
+                    KvSubmission.of(
                             call.command(),
                             replicas.format(),
                             replica.nowMs(),

@@ -142,7 +142,16 @@ final class BatchPipe {
         lanes.values().forEach(this::send);
     }
 
+    /** Like {@link #send}, with all queued writes of a shard in one group. For a batch of bounded size. */
+    void sendUndivided() {
+        lanes.values().forEach(lane -> send(lane, Integer.MAX_VALUE, Long.MAX_VALUE));
+    }
+
     private void send(Lane lane) {
+        send(lane, Math.min(GROUP_ITEMS, Limits.BATCH_COMMANDS_MAX), GROUP_BYTES);
+    }
+
+    private void send(Lane lane, int itemsMax, long bytesMax) {
         if (lane.busy || lane.waiting.isEmpty()) {
             return;
         }
@@ -150,8 +159,8 @@ final class BatchPipe {
         List<CommandCall> calls = new ArrayList<>();
         long groupBytes = 0;
         while (!lane.waiting.isEmpty()
-                && group.size() < Math.min(GROUP_ITEMS, Limits.BATCH_COMMANDS_MAX)
-                && (group.isEmpty() || groupBytes + lane.waiting.getFirst().bytes <= GROUP_BYTES)) {
+                && group.size() < itemsMax
+                && (group.isEmpty() || groupBytes + lane.waiting.getFirst().bytes <= bytesMax)) {
             Entry entry = lane.waiting.removeFirst();
             group.add(entry);
             calls.add(entry.call.orElseThrow());

@@ -1,6 +1,7 @@
 package dev.ashlar.store.http.command;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,19 +31,24 @@ import dev.ashlar.store.api.Bodies;
 import dev.ashlar.store.api.Fences;
 import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.api.RouteSupport;
+import dev.ashlar.store.forward.LeaderClient;
 import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.http.JsonFields;
 import dev.ashlar.store.http.KeyScope;
 import dev.ashlar.store.http.KeyScopes;
 import dev.ashlar.store.kv.command.FencingToken;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.row.Keys;
 
 /**
  * {@code POST /v1/batch}, in two formats.
  *
  * <ol>
  *   <li>JSON: all items are parsed before the first is applied, and an invalid item refuses the whole request. The
- *       status is 200 if every item succeeded, and 207 otherwise.
+ *       status is 200 if every item succeeded, and 207 otherwise. With an {@code Idempotency-Key}, the items of each
+ *       shard are one command, with one stored response.
  *   <li>{@code application/x-ndjson}: any number of items, one on each line. The results stream back in the same order
  *       while items still arrive. Reading pauses while too many writes are in flight, or the client reads no results.
  *       An invalid or forbidden line gets an error with its line number and, if readable, its key, and the stream
@@ -64,6 +70,7 @@ public class BatchRoute {
     private final RouteSupport calls;
     private final AccessRoute access;
     private final ValueLimit valueLimit;
+    private final KeyedWrites keyed;
 
     @Inject
     BatchRoute(
@@ -72,7 +79,9 @@ public class BatchRoute {
             Bodies bodies,
             RouteSupport calls,
             AccessRoute access,
-            ValueLimit valueLimit) {
+            ValueLimit valueLimit,
+            KeyedWrites keyed) {
+        this.keyed = keyed;
         this.scopes = scopes;
         this.commands = commands;
         this.bodies = bodies;
@@ -86,13 +95,15 @@ public class BatchRoute {
     }
 
     private void handle(HttpServerRequest request, KeyScope scope) {
-        if (RouteSupport.idempotencyKey(request).isPresent()) {
-            throw new ApiException(
-                    ErrorCode.INVALID_ARGUMENT, "a batch has no Idempotency-Key; give each item an idempotency_key");
-        }
+        KeyedWrites.refuseParameter(request);
         Optional<FencingToken> fence = RouteSupport.fence(request);
         String type = request.getHeader(HttpHeaders.CONTENT_TYPE);
         if (Headers.isLines(type)) {
+            if (RouteSupport.idempotencyKey(request).isPresent()) {
+                throw new ApiException(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "a streamed batch has no Idempotency-Key; give each item an idempotency_key");
+            }
             bodies.check(request);
             Reservation slot = ConnectionMemory.of(request)
                     .account()
@@ -112,7 +123,7 @@ public class BatchRoute {
     }
 
     private void document(HttpServerRequest request, byte[] body, KeyScope scope, Optional<FencingToken> fence) {
-        JsonFields document = JsonFields.parse(body, "the batch", Set.of("items"));
+        JsonFields document = JsonFields.parse(body, "the batch", Set.of("items", KeyedWrites.REPLAY));
         if (!document.has("items")) {
             throw document.refusal("it has no 'items'");
         }
@@ -128,24 +139,49 @@ public class BatchRoute {
                         "nothing was written, since " + item.named() + " is refused: " + refused.getMessage());
             }
         }
+        boolean isReplay = keyed.isReplay(request, document);
+        Optional<String> key = RouteSupport.idempotencyKey(request);
+        key.ifPresent(given -> checkKeyed(given, items));
+        if (keyed.takesBatches()) {
+            request.response().putHeader(Headers.KEYED_ITEMS_MAX, Integer.toString(Limits.KEYED_BATCH_ITEMS_MAX));
+        }
         if (items.isEmpty()) {
             calls.json(request, 200, BatchItem.document(List.of()));
             return;
         }
         boolean isLimited = !valueLimit.exempts(request, body, items);
-        Document batch = new Document(request, scope, items.size());
+        Document batch =
+                new Document(request, key.isEmpty() ? submitter(scope) : submitter(scope, key, isReplay), items.size());
         for (int i = 0; i < items.size(); i++) {
-            offer(request, batch.pipe, items.get(i), 0, scope, i == 0, isLimited);
+            offer(request, batch.pipe, items.get(i), 0, scope, i == 0 || key.isPresent(), isLimited);
         }
-        batch.pipe.send();
+        if (key.isEmpty()) {
+            batch.pipe.send();
+        } else {
+            // A retry must be the same command, so the rate limit cannot take single items out of it.
+            scope.chargeWrites(items.size() - 1);
+            batch.pipe.sendUndivided();
+        }
+    }
+
+    /** Throws unless a batch with these items can have this idempotency key. */
+    private void checkKeyed(String key, List<CommandCall> items) {
+        keyed.requireBatches();
+        Keys.checkIdempotencyKey(key);
+        if (items.stream().anyMatch(item -> item.idempotencyKey().isPresent())) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "a batch has an Idempotency-Key, or its items have an idempotency_key, but not both. Nothing was"
+                            + " changed");
+        }
+        KvCommand.Batch.checkSize(items.stream().map(CommandCall::command).toList());
     }
 
     /**
      * Authorizes and validates one write of a batch, and queues it for its key's shard. A refusal fails only that write
      * and not the batch, since the Java client combines the puts of unrelated callers in one batch.
      *
-     * @param isFirst true for the batch's first write, which skips the rate limit because the HTTP request itself was
-     *     already counted as one write
+     * @param isCounted whether the rate limit has counted the write already, as it has the first with the HTTP request
      * @param isLimited whether the {@link ValueLimit} applies; false if the batch restores a backup
      */
     private void offer(
@@ -154,7 +190,7 @@ public class BatchRoute {
             CommandCall item,
             long line,
             KeyScope scope,
-            boolean isFirst,
+            boolean isCounted,
             boolean isLimited) {
         String key = BatchItem.key(item.command());
         int shard = ShardHash.shardOf(key, scope.shards());
@@ -166,8 +202,8 @@ public class BatchRoute {
                 valueLimit.check(item.command());
             }
             item.fence().ifPresent(fence -> Fences.check(fence, shard, scope.shards()));
-            call = scopes.supported(item.in(scope.keyspace()));
-            if (!isFirst) {
+            call = keyed.arrived(scopes.supported(item.in(scope.keyspace())), /* isReplay= */ false);
+            if (!isCounted) {
                 scope.countWrite();
             }
         } catch (ApiException refused) {
@@ -181,6 +217,27 @@ public class BatchRoute {
         return (shard, writes, done) -> commands.submit(shard, writes, scope.author(), done);
     }
 
+    /** Submits the writes of a shard as one command under the idempotency key of their batch. */
+    private BatchPipe.Submit submitter(KeyScope scope, Optional<String> key, boolean isReplay) {
+        return (shard, writes, done) -> {
+            KvCommand batch =
+                    new KvCommand.Batch(writes.stream().map(CommandCall::command).toList());
+            CommandCall call = new CommandCall(batch, key, writes.getFirst().fence(), scope.keyspace());
+            commands.submit(
+                    shard,
+                    keyed.arrived(call, isReplay),
+                    LeaderClient.NEVER_CANCELLED,
+                    scope.author(),
+                    outcome -> done.accept(outcomes(outcome, writes.size())));
+        };
+    }
+
+    private static List<Outcome> outcomes(Outcome ofBatch, int writes) {
+        return ofBatch instanceof Outcome.Applied(KvResult.BatchDone(List<KvResult> results))
+                ? results.stream().<Outcome>map(Outcome.Applied::new).toList()
+                : Collections.nCopies(writes, ofBatch);
+    }
+
     /** A JSON batch, whose results are sent as one document. */
     private final class Document {
         private final HttpServerRequest request;
@@ -188,9 +245,9 @@ public class BatchRoute {
         private final BatchPipe pipe;
         private final int items;
 
-        Document(HttpServerRequest request, KeyScope scope, int items) {
+        Document(HttpServerRequest request, BatchPipe.Submit submit, int items) {
             this.request = request;
-            this.pipe = new BatchPipe(submitter(scope), this::onResult, () -> {});
+            this.pipe = new BatchPipe(submit, this::onResult, () -> {});
             this.items = items;
         }
 

@@ -21,6 +21,7 @@ import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.forward.LeaderWait;
 import dev.ashlar.store.forward.Leaders;
+import dev.ashlar.store.forward.RequestDeadlines;
 import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.forward.command.CommandProtocol;
 import dev.ashlar.store.forward.command.CommandWire;
@@ -37,9 +38,11 @@ public class CommandsRoute {
     private final Leaders leaders;
     private final LocalCommands commands;
     private final Bodies bodies;
+    private final RequestDeadlines deadlines;
 
     @Inject
-    CommandsRoute(ClusterMap map, Leaders leaders, LocalCommands commands, Bodies bodies) {
+    CommandsRoute(ClusterMap map, Leaders leaders, LocalCommands commands, Bodies bodies, RequestDeadlines deadlines) {
+        this.deadlines = deadlines;
         this.map = map;
         this.leaders = leaders;
         this.commands = commands;
@@ -56,18 +59,19 @@ public class CommandsRoute {
         HttpServerRequest request = routing.request();
         try {
             int shard = shard(routing.pathParam("shard"));
+            long arrivedNanos = deadlines.arrivalNanos() - CommandProtocol.ageNanos(request.headers());
             bodies.read(
                     request,
                     Limits.COMMANDS_BODY_BYTES_MAX,
-                    body -> execute(request, shard, body),
+                    body -> execute(request, shard, body, arrivedNanos),
                     refused -> ProblemAnswer.send(request, refused));
         } catch (ApiException refused) {
             ProblemAnswer.send(request, refused);
         }
     }
 
-    private void execute(HttpServerRequest request, int shard, byte[] body) {
-        Optional<List<CommandCall>> calls = CommandWire.readCalls(body);
+    private void execute(HttpServerRequest request, int shard, byte[] body, long arrivedNanos) {
+        Optional<List<CommandCall>> calls = CommandWire.readCalls(body, arrivedNanos);
         if (calls.isEmpty()) {
             ProblemAnswer.send(request, new ApiException(ErrorCode.INVALID_ARGUMENT, CommandProtocol.UNKNOWN_COMMAND));
             return;

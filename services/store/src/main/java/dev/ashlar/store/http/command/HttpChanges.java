@@ -59,6 +59,12 @@ public final class HttpChanges {
         switch (result) {
             case KvResult.Written written when command instanceof KvCommand.Put put -> put(put.key(), written.revision());
             case KvResult.Deleted(long revision) -> deletion(BatchItem.key(command), revision);
+            case KvResult.BatchDone(List<KvResult> results)
+            when command instanceof KvCommand.Batch(List<KvCommand> writes) -> {
+                for (int i = 0; i < writes.size(); i++) {
+                    applied(writes.get(i), results.get(i));
+                }
+            }
             case KvResult.TxnDone done
             when command instanceof KvCommand.Txn txn ->
                 applied(done.succeeded() ? txn.then() : txn.otherwise(), done.results());
@@ -80,6 +86,7 @@ public final class HttpChanges {
         switch (command) {
             case KvCommand.Put put -> put(put.key(), Change.UNKNOWN);
             case KvCommand.Delete delete -> deletion(delete.key(), Change.UNKNOWN);
+            case KvCommand.Batch batch -> batch.writes().forEach(this::possible);
             case KvCommand.Txn txn -> {
                 txn.then().forEach(this::possible);
                 txn.otherwise().forEach(this::possible);

@@ -38,15 +38,17 @@ import dev.ashlar.store.http.KeyScopes;
  */
 @Singleton
 public class RangeDeletion {
-    private static final Set<String> KNOWN = Set.of("prefix", "all");
+    private static final Set<String> KNOWN = Set.of("prefix", "all", KeyedWrites.REPLAY);
 
     private final KeyScopes scopes;
     private final Commands commands;
     private final RouteSupport calls;
     private final AuditLog audit;
+    private final KeyedWrites keyed;
 
     @Inject
-    RangeDeletion(KeyScopes scopes, Commands commands, RouteSupport calls, AuditLog audit) {
+    RangeDeletion(KeyScopes scopes, Commands commands, RouteSupport calls, AuditLog audit, KeyedWrites keyed) {
+        this.keyed = keyed;
         this.scopes = scopes;
         this.commands = commands;
         this.calls = calls;
@@ -73,7 +75,10 @@ public class RangeDeletion {
                 throw new ApiException(ErrorCode.INVALID_ARGUMENT, header + " is not for the deletion of a range");
             }
         }
-        RangeParts.Submit submit = (shard, part, done) -> commands.submit(shard, part.in(scope.keyspace()), done);
+        boolean isReplay = keyed.isReplay(request, query);
+        // Each part has an age of its own: a late part deletes no key that was written after the first part.
+        RangeParts.Submit submit =
+                (shard, part, done) -> commands.submit(shard, keyed.arrived(part.in(scope.keyspace()), isReplay), done);
         KeySpan range = KeySpan.prefix(prefix);
         Reply reply = new Reply(request, scope.name(), range);
         new RangeParts(submit, reply).delete(prefix, scope.shards(), RouteSupport.idempotencyKey(request));

@@ -153,10 +153,11 @@ final class RangeParts {
 
     private ApiException inPart(ApiException cause) {
         boolean again = weight(cause) != NOT_RETRYABLE;
+        boolean goesOn = again && !cause.getMessage().equals(KvResult.NOT_STORED.detail());
         return new ApiException(
                 again ? ErrorCode.TIMEOUT : cause.code(),
                 "the range may be deleted in part: " + deleted + " of its keys are gone for certain. "
-                        + (again ? "The same request again deletes the rest. " : "") + "Shard " + problemShard
+                        + (goesOn ? "The same request again deletes the rest. " : "") + "Shard " + problemShard
                         // Remove "Nothing was changed" from the failed shard's error message, since part of the range
                         // may already be deleted.
                         + " said: " + cause.getMessage().replace(". Nothing was changed", ""),

@@ -25,14 +25,17 @@ import dev.ashlar.store.kv.row.Item;
  * Pure.
  */
 final class TxnJson {
-    private static final Set<String> TXN = Set.of("if", "then", "else");
+    private static final Set<String> TXN = Set.of("if", "then", "else", KeyedWrites.REPLAY);
     private static final Set<String> COMPARE = Set.of("key", "revision", "absent", "exists", "value", "text");
     private static final Set<String> OP = Set.of("op", "key", "value", "text", "content_type", "ttl");
 
     private TxnJson() {}
 
-    static KvCommand.Txn parse(byte[] body) {
-        JsonFields txn = JsonFields.parse(body, "the transaction", TXN);
+    static JsonFields fields(byte[] body) {
+        return JsonFields.parse(body, "the transaction", TXN);
+    }
+
+    static KvCommand.Txn parse(JsonFields txn) {
         List<TxnCompare> compares = new ArrayList<>();
         for (JsonFields compare : txn.objects("if", Limits.TXN_OPS_MAX, COMPARE)) {
             compares.add(compare(compare));

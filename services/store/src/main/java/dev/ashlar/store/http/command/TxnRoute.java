@@ -20,6 +20,7 @@ import dev.ashlar.store.api.Bodies;
 import dev.ashlar.store.api.Fences;
 import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.forward.command.CommandCall;
+import dev.ashlar.store.http.JsonFields;
 import dev.ashlar.store.http.KeyScope;
 import dev.ashlar.store.http.KeyScopes;
 import dev.ashlar.store.kv.command.KvCommand;
@@ -45,6 +46,7 @@ public class TxnRoute {
     private final RouteSupport calls;
     private final AccessRoute access;
     private final ValueLimit valueLimit;
+    private final KeyedWrites keyed;
 
     @Inject
     TxnRoute(
@@ -53,7 +55,9 @@ public class TxnRoute {
             Bodies bodies,
             RouteSupport calls,
             AccessRoute access,
-            ValueLimit valueLimit) {
+            ValueLimit valueLimit,
+            KeyedWrites keyed) {
+        this.keyed = keyed;
         this.scopes = scopes;
         this.commands = commands;
         this.bodies = bodies;
@@ -67,21 +71,24 @@ public class TxnRoute {
     }
 
     private void handle(HttpServerRequest request, KeyScope scope) {
+        KeyedWrites.refuseParameter(request);
         bodies.read(
                 request,
                 Limits.JSON_BODY_BYTES_MAX,
-                body -> calls.guarded(request, () -> run(request, TxnJson.parse(body), scope)),
+                body -> calls.guarded(request, () -> run(request, TxnJson.fields(body), scope)),
                 refused -> calls.fail(request, refused));
     }
 
-    private void run(HttpServerRequest request, KvCommand.Txn txn, KeyScope scope) {
+    private void run(HttpServerRequest request, JsonFields body, KeyScope scope) {
+        KvCommand.Txn txn = TxnJson.parse(body);
         permitted(request, txn, scope);
         valueLimit.check(txn);
         int shards = scope.shards();
         int shard = shard(txn, shards);
         RouteSupport.fence(request).ifPresent(fence -> Fences.check(fence, shard, shards));
-        CommandCall call = scopes.supported(new CommandCall(
+        CommandCall supported = scopes.supported(new CommandCall(
                 txn, RouteSupport.idempotencyKey(request), RouteSupport.fence(request), scope.keyspace()));
+        CommandCall call = keyed.arrived(supported, keyed.isReplay(request, body));
         commands.submit(shard, call, request.response()::closed, scope.author(), outcome -> {
             switch (outcome) {
                 case Outcome.Failed(ApiException problem) -> calls.fail(request, shard, problem);

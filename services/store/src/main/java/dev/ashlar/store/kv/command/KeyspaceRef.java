@@ -42,6 +42,7 @@ public record KeyspaceRef(int number, boolean hasToken) {
                     case KvCommand.Put _,
                             KvCommand.Renew _,
                             KvCommand.Txn _,
+                            KvCommand.Batch _,
                             KvCommand.Delete _,
                             KvCommand.DeleteRange _,
                             KvCommand.DeleteKeys _,
@@ -55,7 +56,7 @@ public record KeyspaceRef(int number, boolean hasToken) {
 
     /** The oldest data format that has a command for these keys. Stores that do not read that format skip the command. */
     public int formatOf(KvCommand command, Optional<FencingToken> fence) {
-        if (command instanceof KvCommand.Renew) {
+        if (command instanceof KvCommand.Renew || command instanceof KvCommand.Batch) {
             return DataDirectory.FORMAT_5;
         }
         if (isKeyTable()) {

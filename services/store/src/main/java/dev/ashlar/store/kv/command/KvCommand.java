@@ -158,6 +158,39 @@ public sealed interface KvCommand {
         }
     }
 
+    /**
+     * Puts and deletions under one idempotency key, which have one stored response. Each is executed as a command of
+     * its own, so a batch is not atomic. Needs data format 5.
+     */
+    record Batch(List<KvCommand> writes) implements KvCommand {
+        public Batch {
+            writes = List.copyOf(writes);
+            if (writes.isEmpty() || !writes.stream().allMatch(one -> one instanceof Put || one instanceof Delete)) {
+                throw new ApiException(ErrorCode.INVALID_ARGUMENT, "a batch consists of puts and deletions");
+            }
+            checkSize(writes);
+        }
+
+        /** Throws {@link ApiException} if the writes are too many or too large for one batch. */
+        public static void checkSize(List<KvCommand> writes) {
+            if (writes.size() > Limits.KEYED_BATCH_ITEMS_MAX) {
+                throw new ApiException(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "a batch with an Idempotency-Key has at most " + Limits.KEYED_BATCH_ITEMS_MAX
+                                + " items. Nothing was changed; split it");
+            }
+            long valueBytes = writes.stream()
+                    .mapToLong(write -> write instanceof Put put ? put.value().length : 0)
+                    .sum();
+            if (valueBytes > Limits.TXN_BYTES_MAX) {
+                throw new ApiException(
+                        ErrorCode.VALUE_TOO_LARGE,
+                        "the values of a batch with an Idempotency-Key have at most " + Limits.TXN_BYTES_MAX
+                                + " bytes together. Nothing was changed; split it");
+            }
+        }
+    }
+
     /** Acquires a free lock, or prolongs a lock for the owner that holds it. */
     record Lock(String name, String owner, long ttlMs) implements KvCommand {
         public Lock {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.store.kv.row.ByteReader;
 import dev.ashlar.store.kv.row.ByteWriter;
@@ -27,6 +28,9 @@ public final class KvCommandCodec {
     /** Only with {@link #FLAG_KEYSPACE}. */
     private static final int FLAG_TOKEN = 8;
 
+    /** From data format 5 on, and only with {@link #FLAG_IDEMPOTENT}. */
+    private static final int FLAG_REPLAY = 16;
+
     private static final int TYPE_PUT = 1;
     private static final int TYPE_DELETE = 2;
     private static final int TYPE_EXPIRE = 3;
@@ -40,6 +44,7 @@ public final class KvCommandCodec {
     private static final int TYPE_DELETE_KEYS = 11;
     private static final int TYPE_CLOSING = 12;
     private static final int TYPE_RENEW = 13;
+    private static final int TYPE_BATCH = 14;
 
     private static final int PRE_NONE = 0;
     private static final int PRE_ABSENT = 1;
@@ -59,6 +64,7 @@ public final class KvCommandCodec {
         out.one(envelope.format());
         KeyspaceRef keyspace = envelope.keyspace();
         out.one((idempotent ? FLAG_IDEMPOTENT : 0)
+                | (envelope.isReplay() ? FLAG_REPLAY : 0)
                 | (fenced ? FLAG_FENCED : 0)
                 | (keyspace.isKeyTable() ? 0 : FLAG_KEYSPACE | (keyspace.hasToken() ? FLAG_TOKEN : 0)));
         out.varint(envelope.stampMs());
@@ -97,6 +103,7 @@ public final class KvCommandCodec {
         long stampMs = in.varint();
         boolean idempotent = (flags & FLAG_IDEMPOTENT) != 0;
         boolean fenced = (flags & FLAG_FENCED) != 0;
+        boolean isReplay = (flags & FLAG_REPLAY) != 0 && format >= DataDirectory.FORMAT_5;
         String idempotencyKey = idempotent ? in.text(Limits.IDEMPOTENCY_KEY_BYTES_MAX) : "";
         long hash = idempotent ? in.fixed64() : 0;
         String lock = fenced ? in.text(Limits.KEY_BYTES_MAX) : "";
@@ -104,7 +111,10 @@ public final class KvCommandCodec {
         boolean inKeyspace = (flags & FLAG_KEYSPACE) != 0 && format >= KeyTableStatus.FORMAT;
         long number = inKeyspace ? in.varint() : 0;
         long lease = inKeyspace && fenced ? in.fixed64() : 0;
-        int known = FLAG_IDEMPOTENT | FLAG_FENCED | (inKeyspace ? FLAG_KEYSPACE | FLAG_TOKEN : 0);
+        int known = FLAG_IDEMPOTENT
+                | FLAG_FENCED
+                | (isReplay ? FLAG_REPLAY : 0)
+                | (inKeyspace ? FLAG_KEYSPACE | FLAG_TOKEN : 0);
         if (in.bad() || (flags & ~known) != 0 || number < 0 || number > Integer.MAX_VALUE) {
             return Optional.empty();
         }
@@ -115,7 +125,8 @@ public final class KvCommandCodec {
                     inKeyspace ? new KeyspaceRef((int) number, (flags & FLAG_TOKEN) != 0) : KeyspaceRef.KEY_TABLE;
             Optional<KvCommand> command = command(in);
             return command.isPresent() && in.finished() && format >= keyspace.formatOf(command.get(), fence)
-                    ? Optional.of(new KvEnvelope(command.get(), format, stampMs, idempotencyKey, hash, fence, keyspace))
+                    ? Optional.of(new KvEnvelope(
+                            command.get(), format, stampMs, idempotencyKey, hash, fence, keyspace, isReplay))
                     : Optional.empty();
         } catch (ApiException outOfLimits) {
             return Optional.empty();
@@ -144,7 +155,7 @@ public final class KvCommandCodec {
                 switch (in.one()) {
                     case TYPE_PUT, TYPE_DELETE, TYPE_RENEW, TYPE_EXPIRE, TYPE_LOCK, TYPE_UNLOCK, TYPE_EXPIRE_LOCK -> 1;
                     case TYPE_TXN -> Math.min(1 + bytes.length / TXN_STEP_BYTES, 2 * Limits.TXN_OPS_MAX);
-                    case TYPE_DELETE_KEYS -> in.varint();
+                    case TYPE_DELETE_KEYS, TYPE_BATCH -> in.varint();
                     default -> CommandWeight.HEAVY;
                 };
         return in.bad()
@@ -192,6 +203,11 @@ public final class KvCommandCodec {
                     out.varint(key.revision());
                 }
             }
+            case KvCommand.Batch(List<KvCommand> writes) -> {
+                out.one(TYPE_BATCH);
+                out.varint(writes.size());
+                writes.forEach(write -> body(out, write));
+            }
             case KvCommand.Lock(String name, String owner, long ttlMs) -> {
                 out.one(TYPE_LOCK);
                 out.text(name);
@@ -225,7 +241,21 @@ public final class KvCommandCodec {
     }
 
     private static Optional<KvCommand> command(ByteReader in) {
-        return switch (in.one()) {
+        int type = in.one();
+        return type == TYPE_BATCH ? batch(in) : command(in, type);
+    }
+
+    private static Optional<KvCommand> batch(ByteReader in) {
+        long count = in.varint();
+        List<KvCommand> writes = new ArrayList<>();
+        for (long i = 0; i < Math.min(count, Limits.KEYED_BATCH_ITEMS_MAX); i++) {
+            command(in, in.one()).ifPresent(writes::add);
+        }
+        return in.bad() || writes.size() != count ? Optional.empty() : Optional.of(new KvCommand.Batch(writes));
+    }
+
+    private static Optional<KvCommand> command(ByteReader in, int type) {
+        return switch (type) {
             case TYPE_PUT -> put(in).map(put -> put);
             case TYPE_DELETE -> {
                 String key = in.text(Limits.KEY_BYTES_MAX);
@@ -382,6 +412,11 @@ public final class KvCommandCodec {
                         ByteWriter.textBytes(name) + ByteWriter.varintBytes(token);
                     case KvCommand.FindLocks(String prefix, int max) ->
                         ByteWriter.textBytes(prefix) + ByteWriter.varintBytes(max);
+                    case KvCommand.Batch(List<KvCommand> writes) ->
+                        ByteWriter.varintBytes(writes.size())
+                                + writes.stream()
+                                        .mapToInt(KvCommandCodec::expectedBytes)
+                                        .sum();
                     case KvCommand.Closing _ -> 1;
                     case KvCommand.Raise(long revision) -> ByteWriter.varintBytes(revision);
                     case KvCommand.DeleteKeys(List<KvCommand.DeleteKeys.Key> keys) ->

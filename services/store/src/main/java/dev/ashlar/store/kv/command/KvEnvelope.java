@@ -4,6 +4,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 import dev.ashlar.common.disk.DataDirectory;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.kv.row.Keys;
 
 /**
@@ -19,6 +21,7 @@ import dev.ashlar.store.kv.row.Keys;
  *     the same key for another request
  * @param fence fencing token of the lock that the writer claims to hold; checked when the command is applied
  * @param keyspace keys that the command is for
+ * @param isReplay whether the command only asks for the response that is stored for its idempotency key
  */
 public record KvEnvelope(
         KvCommand command,
@@ -27,7 +30,8 @@ public record KvEnvelope(
         String idempotencyKey,
         long requestHash,
         Optional<FencingToken> fence,
-        KeyspaceRef keyspace) {
+        KeyspaceRef keyspace,
+        boolean isReplay) {
     /** Format that every version reads. */
     static final int FORMAT_FIRST = 1;
 
@@ -40,7 +44,10 @@ public record KvEnvelope(
             throw new IllegalArgumentException("a stamp is not negative: " + stampMs);
         }
         keyspace.check(command);
-        format = Math.max(format, keyspace.formatOf(command, fence));
+        if (idempotencyKey.isEmpty() && (isReplay || command instanceof KvCommand.Batch)) {
+            throw new ApiException(ErrorCode.INVALID_ARGUMENT, "a replay and a batch need an idempotency key");
+        }
+        format = Math.max(format, isReplay ? DataDirectory.FORMAT_5 : keyspace.formatOf(command, fence));
     }
 
     /** An envelope for the key table. */
@@ -51,14 +58,24 @@ public record KvEnvelope(
             String idempotencyKey,
             long requestHash,
             Optional<FencingToken> fence) {
-        this(command, format, stampMs, idempotencyKey, requestHash, fence, KeyspaceRef.KEY_TABLE);
+        this(command, format, stampMs, idempotencyKey, requestHash, fence, KeyspaceRef.KEY_TABLE, false);
     }
 
     /** The same command for a keyspace. */
     public KvEnvelope in(KeyspaceRef other) {
         return other.isKeyTable()
                 ? this
-                : new KvEnvelope(command, format, stampMs, idempotencyKey, requestHash, fence, other);
+                : new KvEnvelope(command, format, stampMs, idempotencyKey, requestHash, fence, other, isReplay);
+    }
+
+    /** The same command as a request for the stored response only. */
+    public KvEnvelope asReplay() {
+        return new KvEnvelope(command, format, stampMs, idempotencyKey, requestHash, fence, keyspace, true);
+    }
+
+    /** The envelope of one write of a batch. */
+    public KvEnvelope with(KvCommand write) {
+        return new KvEnvelope(write, format, stampMs, idempotencyKey, requestHash, fence, keyspace, isReplay);
     }
 
     public static KvEnvelope of(KvCommand command, long stampMs, Optional<String> idempotencyKey) {

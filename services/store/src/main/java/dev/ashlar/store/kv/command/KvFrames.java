@@ -30,15 +30,20 @@ public final class KvFrames {
 
     /** Command that another store has sent. */
     public record Sent(
-            KvCommand command, Optional<String> idempotencyKey, Optional<FencingToken> fence, KeyspaceRef keyspace) {}
+            KvCommand command,
+            Optional<String> idempotencyKey,
+            Optional<FencingToken> fence,
+            KeyspaceRef keyspace,
+            boolean isReplay) {}
 
     private KvFrames() {}
 
     /** Encodes a command. The leader that receives it adds the stamp and the format. */
-    public static byte[] command(
-            KvCommand command, Optional<String> idempotencyKey, Optional<FencingToken> fence, KeyspaceRef keyspace) {
-        return KvCommandCodec.encode(KvEnvelope.of(command, KvEnvelope.FORMAT_FIRST, 0, idempotencyKey, fence)
-                .in(keyspace));
+    public static byte[] command(Sent sent) {
+        KvEnvelope envelope = KvEnvelope.of(
+                        sent.command(), KvEnvelope.FORMAT_FIRST, 0, sent.idempotencyKey(), sent.fence())
+                .in(sent.keyspace());
+        return KvCommandCodec.encode(sent.isReplay() ? envelope.asReplay() : envelope);
     }
 
     public static Optional<Sent> readCommand(byte[] bytes) {
@@ -47,7 +52,8 @@ public final class KvFrames {
                         read.command(),
                         Optional.of(read.idempotencyKey()).filter(key -> !key.isEmpty()),
                         read.fence(),
-                        read.keyspace()));
+                        read.keyspace(),
+                        read.isReplay()));
     }
 
     public static byte[] result(KvResult result) {

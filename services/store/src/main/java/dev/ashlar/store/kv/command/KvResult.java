@@ -6,6 +6,12 @@ import dev.ashlar.common.error.ErrorCode;
 
 /** Result of applying a command. It is the same on every replica. */
 public sealed interface KvResult {
+    /** The result of a replay for whose idempotency key the shard has no response. */
+    Rejected NOT_STORED = new Rejected(
+            ErrorCode.TIMEOUT,
+            "no response is stored for this Idempotency-Key, so the outcome of earlier attempts is unknown. This"
+                    + " request has changed nothing; read the key before writing again");
+
     /** The key was written at this revision; {@code created} when it did not exist before. */
     record Written(long revision, boolean created) implements KvResult {}
 
@@ -31,6 +37,9 @@ public sealed interface KvResult {
      * @param results one for each step of the branch that was taken
      */
     record TxnDone(boolean succeeded, long revision, List<TxnResult> results) implements KvResult {}
+
+    /** A batch was executed, with one result for each of its writes. */
+    record BatchDone(List<KvResult> results) implements KvResult {}
 
     /**
      * Keys of a range were deleted.

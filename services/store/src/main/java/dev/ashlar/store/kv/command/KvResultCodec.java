@@ -28,6 +28,7 @@ public final class KvResultCodec {
     private static final int LOCK_REFUSED = 12;
     private static final int RAISED = 13;
     private static final int HELD_LOCKS = 14;
+    private static final int BATCH = 15;
 
     private static final int TEXT_BYTES_MAX = 1024;
 
@@ -67,6 +68,10 @@ public final class KvResultCodec {
                     out.varint(lock.holder().leftMs());
                 }
             }
+            case KvResult.BatchDone(List<KvResult> results) -> {
+                number(out, BATCH, results.size());
+                results.forEach(one -> write(out, one));
+            }
             case KvResult.Raised(long revision) -> number(out, RAISED, revision);
             case KvResult.LockRefused(String owner, long token, long leftMs) -> {
                 number(out, LOCK_REFUSED, token);
@@ -83,8 +88,22 @@ public final class KvResultCodec {
 
     /** Decodes a result; empty when the bytes are not valid. */
     public static Optional<KvResult> read(ByteReader in) {
+        int kind = in.one();
+        return kind == BATCH ? batch(in) : read(in, kind);
+    }
+
+    private static Optional<KvResult> batch(ByteReader in) {
+        long count = in.varint();
+        List<KvResult> results = new ArrayList<>();
+        for (long i = 0; i < Math.min(count, Limits.KEYED_BATCH_ITEMS_MAX); i++) {
+            read(in, in.one()).ifPresent(results::add);
+        }
+        return in.bad() || results.size() != count ? Optional.empty() : Optional.of(new KvResult.BatchDone(results));
+    }
+
+    private static Optional<KvResult> read(ByteReader in, int kind) {
         Optional<KvResult> result =
-                switch (in.one()) {
+                switch (kind) {
                     case WRITTEN -> Optional.of(new KvResult.Written(in.varint(), false));
                     case CREATED -> Optional.of(new KvResult.Written(in.varint(), true));
                     case DELETED -> Optional.of(new KvResult.Deleted(in.varint()));

@@ -109,6 +109,11 @@ public final class KvSubmission implements Command {
                 withPlace);
     }
 
+    /** The same submission as a request for the stored response only. */
+    public KvSubmission asReplay() {
+        return new KvSubmission(envelope.asReplay(), callback);
+    }
+
     /** Returns the submitted command. */
     public KvCommand command() {
         return envelope.command();
@@ -158,6 +163,7 @@ public final class KvSubmission implements Command {
                         + Math.max(txn.then().size(), txn.otherwise().size());
             case KvCommand.DeleteRange range -> Limits.RANGE_DELETE_KEYS_MAX;
             case KvCommand.DeleteKeys deletion -> deletion.keys().size();
+            case KvCommand.Batch batch -> batch.writes().size();
             default -> 1;
         };
     }

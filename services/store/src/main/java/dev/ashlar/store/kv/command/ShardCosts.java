@@ -152,6 +152,10 @@ public final class ShardCosts implements CommandCosts {
             case KvCommand.Delete delete -> List.of(delete.key());
             case KvCommand.Renew renew -> List.of(renew.key());
             case KvCommand.Expire expire -> List.of(expire.key());
+            case KvCommand.Batch batch ->
+                batch.writes().stream()
+                        .flatMap(write -> namedKeys(write).stream())
+                        .toList();
             case KvCommand.Txn txn ->
                 Stream.concat(txn.then().stream(), txn.otherwise().stream())
                         .map(TxnOp::key)

@@ -3,13 +3,14 @@ package dev.ashlar.cli.command;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
-import java.util.UUID;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.FileTrouble;
 import dev.ashlar.client.WriteOptions;
+import dev.ashlar.client.http.IdempotencyKeys;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.query.Durations;
 import dev.ashlar.common.syntax.Given;
@@ -59,11 +60,12 @@ final class Arguments {
         return options.ifRevision(ifRevision);
     }
 
-    /** Validates the given idempotency key, or generates a random one, so that every write can be retried safely. */
-    static String idempotencyKey(String given) {
-        if (given == null) {
-            return UUID.randomUUID().toString();
-        }
+    /** Returns the headers for {@code --idempotency-key}, or for a new key if it is null, so that retries are safe. */
+    static Map<String, String> idempotencyHeaders(String given) {
+        return given == null ? IdempotencyKeys.headers() : IdempotencyKeys.headers(idempotencyKey(given));
+    }
+
+    private static String idempotencyKey(String given) {
         if (given.isEmpty()
                 || given.length() > Limits.IDEMPOTENCY_KEY_BYTES_MAX
                 || given.chars().anyMatch(c -> c < 0x21 || c > 0x7e)) {

@@ -56,7 +56,7 @@ public final class DelCommand implements Command {
                                 : "--prefix and --if-revision exclude each other");
             }
             LockFence.refuse(root, given, "the deletion of a prefix");
-            return prefix(root, key, Arguments.idempotencyKey(idempotencyKey));
+            return prefix(root, key, Arguments.idempotencyHeaders(idempotencyKey));
         }
         try (AshlarClient client = root.client()) {
             if (client.delete(key, LockFence.fenced(root, given, Arguments.writeOptions(idempotencyKey, ifRevision)))
@@ -73,13 +73,9 @@ public final class DelCommand implements Command {
         return ExitCode.OK.number();
     }
 
-    private static int prefix(Session root, String prefix, String idempotencyKey) throws InterruptedException {
+    private static int prefix(Session root, String prefix, Map<String, String> headers) throws InterruptedException {
         JsonValue done = JsonValue.of(root.stores()
-                .ask(new Call(
-                        "DELETE",
-                        "/v1/kv" + Paths.query(Map.of("prefix", prefix)),
-                        Map.of("Idempotency-Key", idempotencyKey),
-                        Optional.empty())));
+                .ask(new Call("DELETE", "/v1/kv" + Paths.query(Map.of("prefix", prefix)), headers, Optional.empty())));
         long deleted = done.path("deleted").asLong();
         root.terminal()
                 .out()

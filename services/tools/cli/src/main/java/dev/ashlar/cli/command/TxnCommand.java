@@ -88,8 +88,7 @@ public final class TxnCommand implements Command {
         gets = given.texts("--get");
         fence = given.text("--fence");
         idempotencyKey = given.text("--idempotency-key");
-        Map<String, String> headers = new LinkedHashMap<>();
-        headers.put("Idempotency-Key", Arguments.idempotencyKey(idempotencyKey));
+        Map<String, String> headers = new LinkedHashMap<>(Arguments.idempotencyHeaders(idempotencyKey));
         headers.put("Content-Type", "application/json");
         Arguments.exclude(given, "--fence", LockFence.OPTION);
         boolean mayWrite = source != null || !puts.isEmpty() || !deletes.isEmpty();
