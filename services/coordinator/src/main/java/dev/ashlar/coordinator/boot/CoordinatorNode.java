@@ -1,5 +1,8 @@
 package dev.ashlar.coordinator.boot;
 
+import dev.ashlar.coordinator.membership.DiskMarks;
+import dev.ashlar.common.cluster.RegisterResponse;
+import dev.ashlar.common.cluster.RegisterRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -64,7 +67,7 @@ import dev.ashlar.raft.state.StateDamagedException;
  *   <li>Checks the configuration and opens the data directory.
  *   <li>Waits until the disk has a formation or {@link Bootstrap} finds one, stores it, opens the log and starts the
  *       replica.
- *   <li>From then on runs the control loop, and regularly asks the other coordinators for their addresses.
+ *   <li>From then on runs the control loop, and asks the other coordinators for their status every second.
  *   <li>Ends the process with exit code {@value #EXIT_STOPPED} when the engine fails. On an ordinary stop transfers the
  *       leadership and closes the log.
  * </ol>
@@ -78,8 +81,9 @@ public class CoordinatorNode {
     private static final long TICK_MS = 500;
     private static final long SEEDING_TICK_MS = 50;
     private static final long ASK_TIMEOUT_MS = 10_000;
-    private static final long ASK_EVERY_MS = 5_000;
-    private static final long ASK_URGENTLY_EVERY_MS = 1_000;
+    /** As often as stores send heartbeats: the responses have the marks of their disks. */
+    private static final long ASK_EVERY_MS = 1_000;
+
     private static final long STOP_WAIT_MS = 2_000;
     /** Timeout for one change of the group's members. After it the next change is decided from the current state. */
     private static final long MEMBER_CHANGE_MS = 20_000;
@@ -100,6 +104,8 @@ public class CoordinatorNode {
             Thread.ofPlatform().daemon().name("coordinator").factory());
     private volatile DataDirectory directory;
     private volatile Peers peers;
+    private volatile DiskMarks marks;
+    private volatile MarkExchange markExchange;
     private volatile Running running;
     private volatile Optional<RolloutLoop> rollouts = Optional.empty();
     private volatile Optional<ConditionLoop> conditions = Optional.empty();
@@ -152,6 +158,7 @@ public class CoordinatorNode {
         }
         access.peers()
                 .memberOf(() -> content.formation().map(Formation::clusterId).orElse(""));
+        marks = new DiskMarks(directory.path(), json);
         marker = new RunMarker(directory.path(), version);
         peers = new Peers(vertx, new Discovery(vertx, config.coordinators(), config.expect()), json, access);
         access.peers()
@@ -172,6 +179,7 @@ public class CoordinatorNode {
                 loop.shutdownNow();
             }
             if (running != null) {
+                markExchange.stop(STOP_WAIT_MS);
                 running.group().close();
             }
             LOG.info("stopped");
@@ -221,8 +229,10 @@ public class CoordinatorNode {
      * The bootstrap status that this process reports to other coordinators; empty before it is known. It names the
      * process's group as soon as the formation file is read, long before the group runs: if a coordinator with state
      * reported none, the others would form another group.
+     *
+     * @param withMarks false for a coordinator of 0.7.0, which takes a large response for silence
      */
-    public Optional<BootstrapStatus> status() {
+    public Optional<BootstrapStatus> status(boolean withMarks) {
         DataDirectory open = directory;
         FormationFile.Content known = content;
         if (open == null || known == null || marker == null) {
@@ -238,7 +248,17 @@ public class CoordinatorNode {
                 formation.map(Formation::members).orElse(List.of()),
                 DataDirectory.newestFormat(),
                 formation.map(Formation::joinedAs).orElse(0L),
-                report()));
+                report(),
+                withMarks ? marks.all() : List.of()));
+    }
+
+    /** Registers a store, with the newest mark of its disk that a majority knows. Fails with an {@code ApiException}. */
+    public CompletionStage<RegisterResponse> register(RegisterRequest request) {
+        Control control = running.control();
+        return markExchange
+                .mergeMajority(control.ledMs())
+                .toCompletionStage()
+                .thenCompose(_ -> control.register(request));
     }
 
     /** The version that this process reports. */
@@ -400,7 +420,9 @@ public class CoordinatorNode {
         }
         if (content.formation().isPresent()) {
             try {
-                running = GroupStart.start(vertx, config, directory, file, content, peers, access);
+                Running started = GroupStart.start(vertx, config, directory, file, content, peers, marks, access);
+                markExchange = new MarkExchange(marks, peers, started.group());
+                running = started;
                 waitingFor = "";
                 running.control().awaitRestore(config.awaitRestore());
                 if (config.automaticRollout()) {
@@ -474,13 +496,8 @@ public class CoordinatorNode {
 
     private void refreshPeers() {
         long nowMs = System.nanoTime() / 1_000_000;
-        // The leader shows the phases of the others, so it asks as often as stores send heartbeats. A refused
-        // peer may have moved.
-        boolean urgent = running.group().leads()
-                || !silentMembers().isEmpty()
-                || !access.peers().senders().warnings().isEmpty();
-        if (askedMs == 0 || nowMs - askedMs >= (urgent ? ASK_URGENTLY_EVERY_MS : ASK_EVERY_MS)) {
-            var unused = peers.ask().onSuccess(answers -> lastAnswers = answers);
+        if (askedMs == 0 || nowMs - askedMs >= ASK_EVERY_MS) {
+            var unused = peers.ask().onSuccess(answers -> lastAnswers = answers).onSuccess(_ -> markExchange.merge());
             storeAddresses().forEach(access.peers()::prefetch);
             askedMs = nowMs;
         }

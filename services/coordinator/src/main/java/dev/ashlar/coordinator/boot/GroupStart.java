@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.boot;
 
+import dev.ashlar.coordinator.membership.DiskMarks;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -46,6 +47,7 @@ final class GroupStart {
             FormationFile file,
             FormationFile.Content content,
             Peers peers,
+            DiskMarks marks,
             Access access)
             throws IOException {
         Formation formation = content.formation().orElseThrow();
@@ -92,6 +94,7 @@ final class GroupStart {
         Settings settings = new Settings(config.shards(), config.replicationFactor(), config.expectStores());
         Control control = new Control(
                 group,
+                marks,
                 new ClusterCommand.Initialize(
                         formation.clusterId(), DataDirectory.FORMAT_AT_FIRST, settings, System.currentTimeMillis()),
                 config.repairAfterMs(),

@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.bootstrap;
 
+import dev.ashlar.common.cluster.DiskMark;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,7 @@ import dev.ashlar.coordinator.view.CoordinatorPhases.Heard;
  */
 public final class Peers {
     private static final int TIMEOUT_MS = 2_000;
-    private static final int BODY_BYTES_MAX = 64 << 10;
+    private static final int BODY_BYTES_MAX = 512 << 10;
     private static final int NAMES_MAX = 64;
 
     /**
@@ -71,7 +72,7 @@ public final class Peers {
     private Future<Answer> askOne(String address) {
         RequestOptions options = new RequestOptions()
                 .setMethod(HttpMethod.GET)
-                .setAbsoluteURI(address + PeerRules.BOOTSTRAP)
+                .setAbsoluteURI(address + PeerRules.BOOTSTRAP + "?marks=true")
                 .setTimeout(TIMEOUT_MS);
         return access.exchange(http, options, Buffer.buffer())
                 .map(answer -> answer.status() == 200 && answer.body().length() <= BODY_BYTES_MAX
@@ -91,6 +92,7 @@ public final class Peers {
             StoreId id = new StoreId(text(status.name()), text(status.diskId()));
             List<String> members = status.members() == null ? List.of() : status.members();
             members.forEach(member -> StoreId.parse(text(member)));
+            status.marks().forEach(mark -> StoreId.parse(text(mark.store())));
             return Optional.of(new BootstrapStatus(
                     id.name(),
                     id.diskId(),
@@ -100,7 +102,8 @@ public final class Peers {
                     List.copyOf(members),
                     status.dataFormat(),
                     Math.max(0, status.replica()),
-                    status.process()));
+                    status.process(),
+                    status.marks()));
         } catch (IOException | IllegalArgumentException stranger) {
             return Optional.empty();
         }
@@ -149,6 +152,11 @@ public final class Peers {
         return known(nodeId)
                 .map(known -> new Heard(
                         known.status().process(), nowMs() - known.answeredMs(), known.answeredMs() < askedMs.get()));
+    }
+
+    /** The marks in the last response of a node. */
+    public List<DiskMark> marks(String nodeId) {
+        return known(nodeId).map(known -> known.status().marks()).orElse(List.of());
     }
 
     /** The newest data format that a node can read, by its last response; 0 when it has not responded. */

@@ -1,5 +1,7 @@
 package dev.ashlar.coordinator.control;
 
+import dev.ashlar.coordinator.membership.DiskMarks;
+import dev.ashlar.common.cluster.DiskMark;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -69,6 +71,7 @@ public final class Control {
     public record Seen(ClusterState state, Observed observed, long nowMs) {}
 
     private final ClusterGroup group;
+    private final DiskMarks marks;
     private final ClusterCommand.Initialize initialize;
     private final long repairAfterMs;
     private final LongSupplier monotonicMs;
@@ -94,11 +97,13 @@ public final class Control {
      */
     public Control(
             ClusterGroup group,
+            DiskMarks marks,
             ClusterCommand.Initialize initialize,
             long repairAfterMs,
             LongSupplier monotonicMs,
             LongSupplier wallMs) {
         this.group = group;
+        this.marks = marks;
         this.initialize = initialize;
         this.repairAfterMs = repairAfterMs;
         this.monotonicMs = monotonicMs;
@@ -107,12 +112,12 @@ public final class Control {
     }
 
     /**
-     * Registers a store process. Fails with an {@link ApiException}.
+     * Registers a store process. The caller has merged the {@link DiskMarks} of a majority. Fails with an {@link ApiException}.
      *
      * @param request a validated request
      */
     public CompletableFuture<RegisterResponse> register(RegisterRequest request) {
-        Session leading = leading();
+        leading();
         ClusterState state = initialized();
         shutdown.storeIsBack();
         if (request.dataFormat() < state.meta().formatVersion()) {
@@ -133,6 +138,7 @@ public final class Control {
                 request.version(),
                 request.dataFormat(),
                 wallMs.getAsLong());
+        DiskMark mark = marks.of(id);
         return group.propose(command).thenApply(outcome -> switch (outcome) {
             case Outcome.Done done ->
                 new RegisterResponse(
@@ -140,8 +146,8 @@ public final class Control {
                         done.number(),
                         state.settings().shards(),
                         Timing.HEARTBEAT_MS,
-                        leading.observations().rememberedIncarnation(id),
-                        leading.observations().logPosition(id),
+                        mark.incarnation(),
+                        mark.logPosition(),
                         state.soleVoters(id));
             case Outcome.Refused refused -> throw new ApiException(ErrorCode.TOO_MANY_REQUESTS, refused.reason());
         });
@@ -170,6 +176,7 @@ public final class Control {
         long nowMs = monotonicMs.getAsLong();
         leading.seeds().put(id, SeedState.of(beat.seed()));
         leading.observations().onHeartbeat(state, id, beat, nowMs);
+        marks.reported(state, id, beat);
 
         beat.results().forEach(result -> recordResult(leading, state, id, result));
         StorePhases phases = phases(leading, nowMs);
@@ -242,6 +249,12 @@ public final class Control {
             record(leading, EventKinds.STORE_STOPPING, store.get().id().toString(), PERMITTED);
         }
         return answer;
+    }
+
+    /** For how long this coordinator has led. Throws an {@link ApiException} unless it leads. */
+    public long ledMs() {
+        long sinceMs = leading().observations().snapshot().leadingSinceMs();
+        return monotonicMs.getAsLong() - sinceMs;
     }
 
     /** Whether this coordinator, as the leader, has just seen the whole cluster shut down. It need not lead any more. */

@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.http;
 
+import jakarta.ws.rs.QueryParam;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import jakarta.inject.Inject;
@@ -51,8 +52,8 @@ public class InternalResource {
     /** What this coordinator says of itself. Answers on every coordinator, formed or not. */
     @GET
     @Path("/bootstrap")
-    public BootstrapStatus bootstrap() {
-        return node.status()
+    public BootstrapStatus bootstrap(@QueryParam("marks") boolean withMarks) {
+        return node.status(withMarks)
                 .orElseThrow(() -> new ApiException(ErrorCode.NO_LEADER, "this coordinator is starting", 1_000));
     }
 
@@ -61,7 +62,7 @@ public class InternalResource {
     @Path("/stores/register")
     public CompletionStage<RegisterResponse> register(RegisterRequest request) {
         RegisterRequest valid = Checks.valid(request);
-        return leader.asLeader(() -> control().register(valid));
+        return leader.asLeader(() -> node.register(valid));
     }
 
     /** A store is alive; the answer has the map and its orders. */

@@ -127,7 +127,7 @@ public class LeaderRelay {
                 .flatMap(running -> running.group().leader())
                 .map(node::httpAddress)
                 .filter(address -> !address.isEmpty()
-                        && !address.equals(node.status().orElseThrow().httpAddress()));
+                        && !address.equals(node.status(false).orElseThrow().httpAddress()));
         if (!request.forwarded().isEmpty() || leader.isEmpty()) {
             return Future.failedFuture(noLeader("this coordinator does not lead the others"));
         }

@@ -95,7 +95,7 @@ public class Problems {
                 .flatMap(running -> running.group().leader())
                 .map(node::httpAddress)
                 .filter(address -> !address.isEmpty()
-                        && !node.status().orElseThrow().httpAddress().equals(address))
+                        && !node.status(false).orElseThrow().httpAddress().equals(address))
                 .map(address -> access.scheme() + address);
     }
 }

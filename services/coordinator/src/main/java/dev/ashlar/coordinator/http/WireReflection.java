@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.http;
 
+import dev.ashlar.common.cluster.DiskMark;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 
@@ -47,6 +48,8 @@ import dev.ashlar.coordinator.state.StoreRecord;
             PropertyNamingStrategies.SnakeCaseStrategy.class,
             AdminAnswer.class,
             BootstrapStatus.class,
+            DiskMark.class,
+            DiskMark[].class,
             ClusterCommand.class,
             ClusterCommand.ConfirmMembers.class,
             ClusterCommand.ConfirmReplicas.class,

@@ -55,7 +55,6 @@ public final class Observations {
     private final Backoff changes = new Backoff();
     private final Map<Integer, Integrity> integrity = new HashMap<>();
     private final MissingVoters missing = new MissingVoters();
-    private final Map<StoreId, LogPosition> logPositions = new HashMap<>();
     private final Map<StoreId, Long> lagEntries = new HashMap<>();
     private Map<Integer, Map<Long, String>> damaged = Map.of();
     /** Whether the stores that had registered before this coordinator led are known. */
@@ -68,9 +67,6 @@ public final class Observations {
      * @param witnessed whether the store registered with this coordinator, not with the leader before it
      */
     private record Registration(long incarnation, long sinceMs, boolean witnessed) {}
-
-    /** The durable position of the log on a disk, as the process with this incarnation reported it. */
-    private record LogPosition(long incarnation, long position) {}
 
     public Observations(long leadingSinceMs) {
         this.leadingSinceMs = leadingSinceMs;
@@ -114,34 +110,6 @@ public final class Observations {
         lagEntries.put(id, replicas.values().stream().mapToLong(this::lag).max().orElse(0));
         beat.checks().forEach(check -> recordCheck(state, id, check));
         missing.onHeartbeat(state, id, beat, nowMs);
-        if (beat.logPosition() > 0) {
-            // Heartbeats of one process may arrive out of order, so the higher position wins. The next process
-            // continues from the position that it found on the disk.
-            logPositions.merge(
-                    id,
-                    new LogPosition(beat.incarnation(), beat.logPosition()),
-                    (known, told) -> known.incarnation() == told.incarnation() && known.position() > told.position()
-                            ? known
-                            : told);
-        }
-    }
-
-    /**
-     * The highest log position that the last process on a disk reported; 0 when this coordinator has received none.
-     */
-    public synchronized long logPosition(StoreId id) {
-        LogPosition known = logPositions.get(id);
-        return known == null ? 0 : known.position();
-    }
-
-    /**
-     * The incarnation of the last process on a disk that reported its log position; 0 when this coordinator has
-     * received none. Such a process has stored its incarnation on the disk, or has left a mark there that it could not.
-     * Older versions do neither.
-     */
-    public synchronized long rememberedIncarnation(StoreId id) {
-        LogPosition known = logPositions.get(id);
-        return known == null ? 0 : known.incarnation();
     }
 
     /**
@@ -207,7 +175,6 @@ public final class Observations {
         stores.keySet().removeIf(id -> state.store(id).isEmpty());
         registrations.keySet().removeIf(id -> state.store(id).isEmpty());
         lagEntries.keySet().removeIf(id -> state.store(id).isEmpty());
-        logPositions.keySet().removeIf(id -> state.store(id).isEmpty());
         state.presentStores().forEach(store -> recordRegistration(store, nowMs));
         knowsRegistrations = true;
         Map<Integer, Map<Long, String>> found = new HashMap<>();

@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.view;
 
+import dev.ashlar.common.cluster.Alarms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -250,9 +251,13 @@ public record Health(String word, List<String> problems) {
             }
             case UP ->
                 observed.store(store.id()).map(StoreSeen::alarms).orElse(List.of()).stream()
-                        .map(alarm -> store.id().name() + ": " + alarm)
+                        .map(alarm -> store.id().name() + ": " + alarm + cure(alarm))
                         .forEach(problems::add);
         }
+    }
+
+    private static String cure(String alarm) {
+        return alarm.equals(Alarms.DISK_TRUSTED) ? ": remove ASHLAR_TRUST_DISK now that the store runs" : "";
     }
 
     private static Optional<String> replica(ShardHealth shard, ReplicaRecord replica) {

@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.boot;
 
+import dev.ashlar.coordinator.membership.DiskMarks;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -82,7 +83,7 @@ class CoordinatorAloneTest {
                 .requestHandler(request -> {
                     try {
                         request.response()
-                                .end(json.writeValueAsString(node.status().orElseThrow()));
+                                .end(json.writeValueAsString(node.status(false).orElseThrow()));
                     } catch (JsonProcessingException e) {
                         request.response().setStatusCode(500).end();
                     }
@@ -121,11 +122,11 @@ class CoordinatorAloneTest {
                         node.running().orElseThrow().group().journal().after(0, 100))
                 .extracting(Event::kind)
                 .contains("cluster_formed", "store_registered", "shard_placed", "shard_created"));
-        String cluster = node.status().orElseThrow().clusterId();
+        String cluster = node.status(false).orElseThrow().clusterId();
         node.stop();
 
         start("coordinator-0");
-        assertThat(node.status().orElseThrow().clusterId()).isEqualTo(cluster);
+        assertThat(node.status(false).orElseThrow().clusterId()).isEqualTo(cluster);
         assertThat(register()).as("incarnations outlive the coordinator").isEqualTo(second + 1);
         assertThat(beat(second + 1, List.of()).orders())
                 .as("a replica that existed is not made anew (S5)")
@@ -268,7 +269,7 @@ class CoordinatorAloneTest {
         long incarnation = register();
         AtomicLong clock = new AtomicLong(100_000);
         Control control =
-                new Control(node.running().orElseThrow().group(), null, 600_000, clock::get, System::currentTimeMillis);
+                new Control(node.running().orElseThrow().group(), new DiskMarks(directory, json), null, 600_000, clock::get, System::currentTimeMillis);
         awaitLease();
         control.tick();
         control.heartbeat(heartbeat(incarnation, List.of(), 0));

@@ -58,6 +58,12 @@ public interface RaftHost extends AutoCloseable {
      */
     long foundLogPosition();
 
+    /**
+     * Sets whether the disk is known not to be an older copy, which is the default. While it is unverified, a replica
+     * that has not caught up with a leader helps to elect only the newest log of all voters (S5). Any thread.
+     */
+    void diskVerified(boolean isVerified);
+
     /** Whether the log refuses new entries because the disk is (nearly) full. Clears by itself. */
     boolean diskFull();
 

@@ -154,6 +154,13 @@ public interface StoreConfig {
     long startAloneAfterMs();
 
     /**
+     * Whether the store votes although its disk is, or may be, an older copy. That can lose acknowledged writes, so set
+     * it only during a recovery. It raises the alarm {@code disk_trusted}.
+     */
+    @WithDefault("false")
+    boolean trustDisk();
+
+    /**
      * Shortest interval between comparisons of the replicas of a shard, in milliseconds; 0 turns the comparison off. A
      * large shard rests as long as its last comparison took.
      */

@@ -149,6 +149,10 @@ public class ClusterResource {
                 problems.add("shard " + shard.shard() + NO_LEADER);
             }
         }
+        if (leaderless && !current && !replicas.isDiskVerified()) {
+            problems.add(membership.name() + " started without coordinators, so its disk may be an older copy, and it"
+                    + " votes only while all other voters run. Start the coordinators or the missing store");
+        }
         boolean stalled = problems.stream()
                 .anyMatch(problem ->
                         problem.contains(ClusterView.CANNOT_COMMIT) || problem.startsWith(ClusterView.MIGRATING));

@@ -155,6 +155,7 @@ public class StoreNode {
                     directory,
                     config.coordinators(),
                     config.startAloneAfterMs(),
+                    config.trustDisk(),
                     this::openReplicas,
                     this::exit,
                     this::measureDisk,
@@ -333,6 +334,9 @@ public class StoreNode {
                 .forEach(replica -> alarms.add(Alarms.NO_ROOM_FOR_SNAPSHOT + replica.shard()));
         if (ConnectionGuard.descriptorsLow()) {
             alarms.add(Alarms.DESCRIPTORS_LOW);
+        }
+        if (config.trustDisk()) {
+            alarms.add(Alarms.DISK_TRUSTED);
         }
         replicas.problems().forEach((shard, problem) -> alarms.add("replica_unusable:" + shard));
         replicas.damaged().keySet().forEach(shard -> alarms.add("replica_damaged:" + shard));

@@ -1,6 +1,5 @@
 package dev.ashlar.store.membership;
 
-import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -43,7 +42,6 @@ final class CoordinatorClient {
     private static final int TRIES_MAX = 16;
     private static final int CONFLICT = 409;
     private static final int SERVER_ERRORS = 500;
-    private static final int UNAVAILABLE = 503;
     private static final Set<Integer> REFUSALS = Set.of(400, 404, CONFLICT);
 
     /** Failure of a request that no coordinator could carry out; the message has the response of each. */
@@ -98,7 +96,6 @@ final class CoordinatorClient {
     private final ObjectMapper json;
     private final Access access;
     private String last = "";
-    private boolean uncertain;
 
     CoordinatorClient(Vertx vertx, Discovery addresses, ObjectMapper json, Access access) {
         this.http = access.client(
@@ -115,11 +112,6 @@ final class CoordinatorClient {
     /** Base URL of the coordinator that responded to the last request; empty when none did. */
     String last() {
         return last;
-    }
-
-    /** Whether any request so far may have been carried out although no clear response came back. */
-    boolean isUncertain() {
-        return uncertain;
     }
 
     <T> T post(String path, Object request, Class<T> answer) throws UnreachableException, InterruptedException {
@@ -158,18 +150,15 @@ final class CoordinatorClient {
                 refused |= REFUSALS.contains(reply.status());
                 unanimous &= REFUSALS.contains(reply.status());
                 unavailable &= reply.status() >= SERVER_ERRORS;
-                uncertain |= reply.status() >= SERVER_ERRORS && reply.status() != UNAVAILABLE;
                 ofOtherCluster += reply.isOfOtherCluster() ? 1 : 0;
                 refusals.add(base + describe(reply));
                 if (!reply.leader().isEmpty()) {
                     queue.addFirst(reply.leader());
                 }
             } catch (ExecutionException | TimeoutException e) {
-                uncertain |= !(e.getCause() instanceof ConnectException);
                 unanimous = false;
                 refusals.add(base + ": " + reason(e));
             } catch (java.io.IOException e) {
-                uncertain = true;
                 unanimous = false;
                 refusals.add(base + ": not a valid response");
             }

@@ -28,6 +28,9 @@ import dev.ashlar.common.disk.DurableFile;
  * has. The exception is a number that could not be written: the file {@code registering} exists from the first request
  * until the new number is stored.
  *
+ * <p>A store that runs without coordinators extends its log, which could hide from a later process that the disk is an
+ * older copy. So {@code registering} then contains the position at which the first such run found the log.
+ *
  * <p>The file is written under another name and renamed, so it is always complete. Not thread-safe.
  */
 final class LastStart {
@@ -42,12 +45,12 @@ final class LastStart {
         this.path = dataDir.resolve("incarnation");
         this.registering = dataDir.resolve("registering");
         this.mark = mark;
-        this.numberAtStart = Files.exists(registering) ? 0 : number(lines()).orElse(0);
+        this.numberAtStart = Files.exists(registering) ? 0 : number(lines(path)).orElse(0);
     }
 
     /** Incarnation of the last process on this disk; empty when there was none, or when the directory is a copy. */
     OptionalLong incarnation() {
-        List<String> lines = lines();
+        List<String> lines = lines(path);
         boolean here = lines.size() == 2 && !mark.isEmpty() && lines.get(1).equals(mark);
         return here ? number(lines) : OptionalLong.empty();
     }
@@ -69,9 +72,21 @@ final class LastStart {
         }
     }
 
-    private List<String> lines() {
+    /** Records the position of the log at a start without coordinators, unless an earlier such start has done so. */
+    void startsAlone(long logPosition) throws IOException {
+        if (number(lines(registering)).isEmpty()) {
+            DurableFile.replace(registering, (logPosition + "\n").getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    /** Whether the log ended before this position when the store began to run without coordinators. */
+    boolean beganAloneBefore(long logPosition) {
+        return number(lines(registering)).orElse(Long.MAX_VALUE) < logPosition;
+    }
+
+    private static List<String> lines(Path file) {
         try {
-            return Files.readString(path, StandardCharsets.ISO_8859_1).lines().toList();
+            return Files.readString(file, StandardCharsets.ISO_8859_1).lines().toList();
         } catch (IOException noneOrUnreadable) {
             return List.of();
         }
@@ -84,6 +99,12 @@ final class LastStart {
     }
 
     void remember(long incarnation) throws IOException {
+        if (!lines(registering).isEmpty()) {
+            // First, since this works on a full disk too. The store is about to report higher positions.
+            try (FileChannel channel = FileChannel.open(registering, StandardOpenOption.WRITE)) {
+                channel.truncate(0).force(true);
+            }
+        }
         if (mark.isEmpty()) {
             return;
         }

@@ -61,6 +61,7 @@ public class Membership {
      *
      * @param aloneAfterMs how long the agent looks for a coordinator before it starts with the state on the disk; 0
      *     means forever
+     * @param trustsDisk whether the replicas run even if the disk is an older copy
      * @throws IOException when the map cannot be read
      */
     public void start(
@@ -68,6 +69,7 @@ public class Membership {
             DataDirectory disk,
             String whereCoordinatorsAre,
             long aloneAfterMs,
+            boolean trustsDisk,
             OnRegistered onRegistered,
             Consumer<String> stop,
             Runnable measureDisk,
@@ -90,6 +92,7 @@ public class Membership {
                 lastStart,
                 new OutdatedReplicas(disk.path()),
                 aloneAfterMs,
+                trustsDisk,
                 new MembershipAgent.Owner() {
                     @Override
                     public List<String> warnings() {

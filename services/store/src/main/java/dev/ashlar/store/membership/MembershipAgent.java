@@ -1,5 +1,6 @@
 package dev.ashlar.store.membership;
 
+import java.util.concurrent.CompletableFuture;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -33,11 +34,12 @@ import dev.ashlar.store.replica.Seed;
  * <ol>
  *   <li>Registration goes on for as long as it takes, with randomized pauses that grow from 0.1 s to 5 s.
  *   <li>When no coordinator has been reachable for a while, and this disk knows its cluster and its last incarnation
- *       ({@link LastStart}), the store serves with those while registration goes on.
+ *       ({@link LastStart}), the store serves with those while registration goes on. Until then its disk is
+ *       unverified, and its replicas help to elect only the newest log of all voters.
  *   <li>Registration ends the process when all coordinators belong to another cluster, whose stores would vote on this
  *       disk's data.
  *   <li>When the coordinators know that this disk is an older copy, its replicas do not run again:
- *       {@link OutdatedReplicas}.
+ *       {@link OutdatedReplicas}. With {@code ASHLAR_TRUST_DISK} they do run, and are unverified for a limited time.
  *   <li>Each heartbeat reports every replica, and its response brings the map and orders.
  *   <li>No heartbeat waits for a disk that hangs: {@link DiskTask}.
  *   <li>The response {@code fenced} means that a newer process has this name. The agent then tells its owner, which ends
@@ -60,6 +62,12 @@ final class MembershipAgent implements AutoCloseable {
     private static final long STARTING_BEATS_FOR_NANOS = 15_000_000_000L;
 
     private static final long LAST_REPORT_MS = 1_000;
+
+    /**
+     * How long a trusted disk counts as unverified. Snapshots of running stores differ in age, and the stores that
+     * start first must not elect a log that lacks entries which a later one has applied.
+     */
+    private static final Duration TRUST_AFTER = Duration.ofMinutes(1);
 
     /** Longest wait for the disk before a heartbeat, and after its response. Both together cause no gap in the series. */
     private static final Duration DISK_PATIENCE = Duration.ofMillis(250);
@@ -100,6 +108,7 @@ final class MembershipAgent implements AutoCloseable {
     private final LastStart lastStart;
     private final OutdatedReplicas outdated;
     private final long aloneAfterMs;
+    private final boolean trustsDisk;
     private final Owner owner;
     private final Thread thread;
     private final PendingEvents notices = new PendingEvents();
@@ -124,6 +133,7 @@ final class MembershipAgent implements AutoCloseable {
             LastStart lastStart,
             OutdatedReplicas outdated,
             long aloneAfterMs,
+            boolean trustsDisk,
             Owner owner) {
         this.identity = identity;
         this.coordinators = coordinators;
@@ -133,6 +143,7 @@ final class MembershipAgent implements AutoCloseable {
         this.lastStart = lastStart;
         this.outdated = outdated;
         this.aloneAfterMs = aloneAfterMs;
+        this.trustsDisk = trustsDisk;
         this.owner = owner;
         this.orders = new OrderRunner(replicas);
         this.thread = Thread.ofPlatform().daemon().name("membership").unstarted(this::run);
@@ -185,7 +196,7 @@ final class MembershipAgent implements AutoCloseable {
         try {
             Optional<RegisterResponse> response = awaitRegistration(lastRegistration());
             if (response.isPresent()) {
-                owner.registered(response.get());
+                openReplicas(response.get());
             }
             if (registration.alone()) {
                 response = awaitRegistration(Optional.empty());
@@ -196,6 +207,9 @@ final class MembershipAgent implements AutoCloseable {
                     return;
                 }
                 response.ifPresent(late -> replicas.raiseIncarnation(late.incarnation()));
+                if (response.isPresent() && !trustsDisk) {
+                    replicas.diskVerified(true);
+                }
             }
             if (response.isPresent()) {
                 heartbeats(response.get());
@@ -214,12 +228,30 @@ final class MembershipAgent implements AutoCloseable {
         return replicas.runsOutdated(response.logPosition(), response.soleVoters());
     }
 
-    /**
-     * Whether this disk is an older copy, by the incarnations assigned to it. False when one of them may belong to an
-     * request of this very process whose response was lost.
-     */
+    private void openReplicas(RegisterResponse response) throws IOException {
+        if (trustsDisk) {
+            LOG.warn("ASHLAR_TRUST_DISK is set: this store votes even if its disk is an older copy");
+            outdated.clear();
+        }
+        replicas.diskVerified(!trustsDisk && !registration.alone());
+        owner.registered(response);
+        if (trustsDisk) {
+            CompletableFuture.delayedExecutor(TRUST_AFTER.toSeconds(), TimeUnit.SECONDS)
+                    .execute(() -> replicas.diskVerified(true));
+        }
+        if (registration.alone()) {
+            try {
+                lastStart.startsAlone(replicas.foundLogPosition());
+            } catch (IOException full) {
+                LOG.warnf("cannot write the position of the log; the store continues: %s", full.getMessage());
+            }
+        }
+    }
+
+    /** Whether this disk is an older copy, as far as that is known without its log. */
     private boolean isOlder(RegisterResponse response) {
-        return !coordinators.isUncertain() && lastStart.isOlderThan(response.incarnationBefore());
+        return lastStart.isOlderThan(response.incarnationBefore())
+                || lastStart.beganAloneBefore(response.logPosition());
     }
 
     /** Registration of the previous process on this disk, if the disk knows enough to go on with it. */
@@ -244,7 +276,8 @@ final class MembershipAgent implements AutoCloseable {
         beginRegistration();
         while (!closed) {
             try {
-                RegisterResponse response = coordinators.post(REGISTER, identity, RegisterResponse.class);
+                RegisterResponse received = coordinators.post(REGISTER, identity, RegisterResponse.class);
+                RegisterResponse response = trustsDisk ? received.withoutMark() : received;
                 checkCluster(response);
                 map.registered(response);
                 if (isOlder(response)) {

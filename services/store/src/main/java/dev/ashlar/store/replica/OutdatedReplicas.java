@@ -25,8 +25,8 @@ import java.util.TreeSet;
  */
 public final class OutdatedReplicas {
     static final String REASON =
-            "this disk is an older copy, such as a restored volume snapshot: the replica lacks writes and votes,"
-                    + " and is rebuilt from the others";
+            "this disk is an older copy, such as a restored volume snapshot. The replica is rebuilt once the other"
+                    + " stores have a quorum: start them, or see docs/operations/restore.md#an-older-copy-of-a-disk";
 
     private static final String ALL = "all";
     private static final String BUT = "but ";
@@ -48,6 +48,13 @@ public final class OutdatedReplicas {
         lines.add(ALL);
         soleVoters.forEach((shard, replica) -> lines.add(BUT + name(shard, replica)));
         write(lines);
+    }
+
+    /** Lets every replica run again, because the operator trusts this disk. */
+    public void clear() throws IOException {
+        if (Files.deleteIfExists(file)) {
+            sync(file.getParent());
+        }
     }
 
     /**

@@ -75,6 +75,7 @@ public class Replicas {
 
     private volatile int format = DataDirectory.FORMAT_AT_FIRST;
     private volatile boolean mayMigrate;
+    private volatile boolean isDiskVerified = true;
     private volatile Optional<Seed> seed = Optional.empty();
     private ReplicaStorage storage;
     private Path dataDirectory;
@@ -164,6 +165,18 @@ public class Replicas {
         if (running != null) {
             running.raiseIncarnation(incarnation);
         }
+    }
+
+    /** See {@link RaftHost#diskVerified}. May be called before {@link #start}. */
+    public synchronized void diskVerified(boolean isVerified) {
+        isDiskVerified = isVerified;
+        if (host != null) {
+            host.diskVerified(isVerified);
+        }
+    }
+
+    public boolean isDiskVerified() {
+        return isDiskVerified;
     }
 
     /** Health of the engine; empty while there is no engine. */
@@ -288,6 +301,7 @@ public class Replicas {
                 storage, found.stream().map(ReplicaDirectory::path).toList())) {
             RaftHost opened = storage.openHost(options);
             host = opened;
+            opened.diskVerified(isDiskVerified);
             opened.onNewLeader(shard -> leaderListener.accept(shard));
             Set<Integer> outdated = outdated(opened, logPosition, soleVoters);
             for (int shard : opened.storedGroups()) {
@@ -340,6 +354,11 @@ public class Replicas {
     public long logPosition() {
         RaftHost running = host;
         return running == null ? 0 : running.logPosition();
+    }
+
+    /** The {@link #logPosition} at the start of this process. */
+    public long foundLogPosition() throws IOException {
+        return running().foundLogPosition();
     }
 
     private void retryWaiting() {

@@ -33,23 +33,13 @@ class CoordinatorClientTest {
         vertx.close().toCompletionStage().toCompletableFuture().join();
     }
 
-    @ParameterizedTest(name = "{0} {1}: {2}")
-    @CsvSource({
-        "200, {, true",
-        "500, INTERNAL, true",
-        "503, NO_LEADER, false",
-        "404, NOT_FOUND, false",
-        "503, proxy, true",
-        "404, proxy, true"
-    })
-    void whetherACallWasDoneIsUncertainWithoutAReadableAnswer(int status, String body, boolean uncertain)
-            throws Exception {
+    @ParameterizedTest(name = "{0} {1}")
+    @CsvSource({"200, {", "500, INTERNAL", "503, NO_LEADER", "404, NOT_FOUND", "503, proxy", "404, proxy"})
+    void aCallWithoutAReadableResponseFails(int status, String body) throws Exception {
         CoordinatorClient client = client(status, body);
 
         assertThatThrownBy(() -> client.post("/", Map.of(), Map.class))
                 .isInstanceOf(CoordinatorClient.UnreachableException.class);
-
-        assertThat(client.isUncertain()).isEqualTo(uncertain);
     }
 
     /** A unanimous refusal permits a stop. */
@@ -66,11 +56,10 @@ class CoordinatorClientTest {
     }
 
     @Test
-    void anAnswerIsCertain() throws Exception {
+    void aResponseIsParsed() throws Exception {
         CoordinatorClient client = client(200, "{\"a\":1}");
 
         assertThat(client.post("/", Map.of(), Map.class)).hasSize(1);
-        assertThat(client.isUncertain()).isFalse();
     }
 
     @ParameterizedTest
@@ -90,7 +79,6 @@ class CoordinatorClientTest {
                     assertThat(failed.isUnavailable()).isTrue();
                     assertThat(failed.isUnanimous()).isFalse();
                 });
-        assertThat(client.isUncertain()).isFalse();
     }
 
     /** @param body the name of an {@link ErrorCode} for a problem, or else the body itself */

@@ -1,5 +1,6 @@
 package dev.ashlar.store.membership;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,5 +95,32 @@ class LastStartTest {
             Files.writeString(temp.resolve("incarnation"), damaged);
             assertThat(last.incarnation()).as(damaged).isEmpty();
         }
+    }
+
+    @Test
+    void runsWithoutCoordinatorsDoNotHideWhereTheLogEnded() throws IOException {
+        new LastStart(temp, "here").remember(7);
+        for (long position : new long[] {10, 90}) {
+            LastStart alone = new LastStart(temp, "here");
+            alone.beginRegistration();
+            alone.startsAlone(position);
+        }
+
+        LastStart last = new LastStart(temp, "here");
+
+        assertThat(last.beganAloneBefore(40)).isTrue();
+        assertThat(last.beganAloneBefore(10)).as("an honest disk").isFalse();
+    }
+
+    @Test
+    void aRegisteredStoreForgetsThatPositionEvenIfItCannotWriteItsIncarnation() throws IOException {
+        LastStart last = new LastStart(temp, "here");
+        last.beginRegistration();
+        last.startsAlone(10);
+        Files.createDirectories(temp.resolve("incarnation.new/blocked"));
+
+        assertThatThrownBy(() -> last.remember(8)).isInstanceOf(IOException.class);
+
+        assertThat(new LastStart(temp, "here").beganAloneBefore(40)).isFalse();
     }
 }

@@ -96,7 +96,7 @@ class ReplicasOfAnOlderCopyTest {
                         case "storedReplica" -> 1L;
                         case "foundLogPosition" -> FOUND;
                         case "start" -> untouched(ReplicatedGroup.class);
-                        case "close", "onNewLeader" -> null;
+                        case "close", "onNewLeader", "diskVerified" -> null;
                         default -> throw new AssertionError(method);
                     });
         }

@@ -11,6 +11,9 @@ public final class Alarms {
     /** Syncs are too slow for a leader, but fast enough for a voter. */
     public static final String DISK_DEGRADED = "disk_degraded";
 
+    /** The store has {@code ASHLAR_TRUST_DISK}, so it would vote with an older copy of its disk. */
+    public static final String DISK_TRUSTED = "disk_trusted";
+
     /** The link to the peers is too slow for a leader. */
     public static final String LINK_SLOW = "link_slow";
 

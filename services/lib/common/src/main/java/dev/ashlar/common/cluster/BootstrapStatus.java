@@ -6,7 +6,7 @@ import java.util.List;
  * State of a coordinator: {@code GET /internal/v1/bootstrap}. {@code members} are the ids (name.diskid) of the initial
  * members of its group, empty while it has no state. {@code dataFormat} is the newest data format that it reads, 0 from
  * a version that does not report it. {@code replica} is the replica id with which a coordinator with an empty disk asks
- * to join, 0 for a founding member.
+ * to join, 0 for a founding member. {@code marks} are empty unless the request has {@code ?marks=true}.
  */
 public record BootstrapStatus(
         String name,
@@ -17,9 +17,11 @@ public record BootstrapStatus(
         List<String> members,
         int dataFormat,
         long replica,
-        ProcessReport process) {
+        ProcessReport process,
+        List<DiskMark> marks) {
 
     public BootstrapStatus {
         process = process == null ? ProcessReport.UNKNOWN : process;
+        marks = marks == null ? List.of() : List.copyOf(marks);
     }
 }

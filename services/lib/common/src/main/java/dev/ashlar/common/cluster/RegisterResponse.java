@@ -36,4 +36,9 @@ public record RegisterResponse(
     public RegisterResponse(String clusterId, long incarnation, int shards, long heartbeatMs) {
         this(clusterId, incarnation, shards, heartbeatMs, 0, 0, Map.of());
     }
+
+    /** This response without information about the disk. */
+    public RegisterResponse withoutMark() {
+        return new RegisterResponse(clusterId, incarnation, shards, heartbeatMs);
+    }
 }

@@ -101,6 +101,7 @@ final class Engine {
 
     private volatile String fault = "";
     private volatile boolean blocked;
+    private volatile boolean isDiskVerified = true;
     private volatile long linkAlarmUntilNanos = Long.MIN_VALUE;
 
     Engine(LongSupplier clock, Random random, SharedLog log, Syncer syncer, PeerTransport transport, Runnable wake) {
@@ -442,5 +443,15 @@ final class Engine {
     /** Number of the sync that will make the present writes to the log durable. */
     long syncNumber() {
         return syncNumber;
+    }
+
+    /** Whether the disk is known not to be an older copy; see {@link Unverified}. */
+    boolean isDiskVerified() {
+        return isDiskVerified;
+    }
+
+    /** Any thread. */
+    void diskVerified(boolean isVerified) {
+        isDiskVerified = isVerified;
     }
 }

@@ -277,6 +277,11 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
     }
 
     @Override
+    public void diskVerified(boolean isVerified) {
+        engine.diskVerified(isVerified);
+    }
+
+    @Override
     public void checkDiskSpace() {
         log.checkDiskSpace();
     }
