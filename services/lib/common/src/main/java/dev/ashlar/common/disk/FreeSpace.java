@@ -14,15 +14,9 @@ public final class FreeSpace {
      * @throws IOException when the file system does not answer
      */
     public static long of(Path there) throws IOException {
-        try {
-            return Files.getFileStore(there).getUsableSpace();
-        } catch (IOException unknown) {
-            // In a chroot, Java finds no mount point, although the file system reports its free space.
-            long bytes = there.toFile().getUsableSpace();
-            if (bytes == 0) {
-                throw unknown;
-            }
-            return bytes;
-        }
+        // One system call, which also works in a chroot, but gives 0 for an error. Files.getFileStore tells the two
+        // apart, at the cost of parsing the mount table.
+        long bytes = there.toFile().getUsableSpace();
+        return bytes > 0 ? bytes : Files.getFileStore(there).getUsableSpace();
     }
 }
