@@ -497,7 +497,7 @@ public class CoordinatorNode {
     private void refreshPeers() {
         long nowMs = System.nanoTime() / 1_000_000;
         if (askedMs == 0 || nowMs - askedMs >= ASK_EVERY_MS) {
-            var unused = peers.ask().onSuccess(answers -> lastAnswers = answers).onSuccess(_ -> markExchange.merge());
+            var unused = peers.ask().onSuccess(answers -> lastAnswers = answers);
             storeAddresses().forEach(access.peers()::prefetch);
             askedMs = nowMs;
         }

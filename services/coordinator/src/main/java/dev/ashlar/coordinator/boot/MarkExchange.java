@@ -22,6 +22,9 @@ import dev.ashlar.raft.Member;
 final class MarkExchange {
     private static final long SAVE_EVERY_MS = 1_000;
 
+    /** Far below a store's timeout: a registration that continued after the store's retry would fence that store. */
+    private static final long ASK_MS = 500;
+
     private final DiskMarks marks;
     private final Peers peers;
     private final ClusterGroup group;
@@ -32,11 +35,16 @@ final class MarkExchange {
         this.marks = marks;
         this.peers = peers;
         this.group = group;
-        var unused = saver.scheduleWithFixedDelay(marks::save, SAVE_EVERY_MS, SAVE_EVERY_MS, TimeUnit.MILLISECONDS);
+        var unused = saver.scheduleWithFixedDelay(this::mergeAndSave, SAVE_EVERY_MS, SAVE_EVERY_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private void mergeAndSave() {
+        merge();
+        marks.save();
     }
 
     /** Merges the marks in the last responses of the members. */
-    void merge() {
+    private void merge() {
         marks.merge(
                 group.state(),
                 group.members().stream()
@@ -52,7 +60,7 @@ final class MarkExchange {
      */
     Future<Void> mergeMajority(long ledMs) {
         long askedNanos = System.nanoTime();
-        Future<?> asked = majorityResponded(ledMs) ? Future.succeededFuture() : peers.ask();
+        Future<?> asked = majorityResponded(ledMs) ? Future.succeededFuture() : peers.ask().timeout(ASK_MS, TimeUnit.MILLISECONDS).otherwiseEmpty();
         return asked.map(_ -> {
             if (!majorityResponded(ledMs + (System.nanoTime() - askedNanos) / 1_000_000)) {
                 throw new ApiException(
@@ -76,7 +84,7 @@ final class MarkExchange {
     /** Saves the marks a last time, but waits only so long for the disk. */
     void stop(long waitMs) throws InterruptedException {
         if (!saver.isShutdown()) {
-            saver.execute(marks::save);
+            saver.execute(this::mergeAndSave);
             saver.shutdown();
         }
         var unused = saver.awaitTermination(waitMs, TimeUnit.MILLISECONDS);

@@ -350,10 +350,14 @@ public class Replicas {
                         .anyMatch(closed -> closed == null || closed.why() != Why.OUTDATED);
     }
 
-    /** Position up to which the log is durable; 0 while the log is not open. */
+    /**
+     * Position up to which the log is durable; 0 while the log is not open. Also 0 while this disk has only outdated
+     * replicas, so that the coordinators keep the mark of the original, and accept that disk if it comes back.
+     */
     public long logPosition() {
         RaftHost running = host;
-        return running == null ? 0 : running.logPosition();
+        boolean isUnusedCopy = all().isEmpty() && !unopened(why -> why == Why.OUTDATED).isEmpty();
+        return running == null || isUnusedCopy ? 0 : running.logPosition();
     }
 
     /** The {@link #logPosition} at the start of this process. */

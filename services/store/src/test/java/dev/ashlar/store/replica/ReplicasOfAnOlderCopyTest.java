@@ -40,7 +40,15 @@ class ReplicasOfAnOlderCopyTest {
 
         assertThat(replicas.all()).extracting(Replica::shard).containsExactly(0);
         assertThat(replicas.problems()).containsOnlyKeys(1);
+        assertThat(replicas.logPosition()).isEqualTo(FOUND);
         assertThat(replicas.runsOutdated(TOLD, Map.of(0, 1L))).isFalse();
+    }
+
+    @Test
+    void aCopyOnWhichNoReplicaRunsLeavesTheMarkOfTheOriginal() throws IOException {
+        start(TOLD, Map.of());
+
+        assertThat(replicas.logPosition()).isZero();
     }
 
     @Test
@@ -94,7 +102,7 @@ class ReplicasOfAnOlderCopyTest {
                     (self, method, arguments) -> switch (method.getName()) {
                         case "storedGroups" -> Set.of(0, 1);
                         case "storedReplica" -> 1L;
-                        case "foundLogPosition" -> FOUND;
+                        case "foundLogPosition", "logPosition" -> FOUND;
                         case "start" -> untouched(ReplicatedGroup.class);
                         case "close", "onNewLeader", "diskVerified" -> null;
                         default -> throw new AssertionError(method);

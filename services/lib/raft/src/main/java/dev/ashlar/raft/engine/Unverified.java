@@ -19,7 +19,7 @@ import io.microraft.model.message.VoteRequest;
  * <p>Such a replica may have forgotten entries that it has acknowledged, so a majority that includes the replica does
  * not prove that a candidate has every committed entry. The replica therefore supports only a candidate, itself
  * included, whose log is at least as new as that of <b>every</b> other voter. It learns their logs from their requests
- * for pre-votes, which all voters repeat while they have no leader.
+ * for pre-votes or votes, which all healthy voters repeat while they have no leader.
  *
  * <p>The rule ends when the replica has caught up with a leader, or when the disk is verified.
  *
@@ -41,19 +41,16 @@ final class Unverified {
         this.engine = engine;
     }
 
-    /** Whether the replica may handle a message. Notes the log of a voter that asks for pre-votes. */
+    /** Whether the replica may handle a message. Notes the log of a candidate. */
     boolean admits(RaftState raft, RaftMessage message) {
         if (hasCaughtUp || engine.isDiskVerified()) {
             return true;
         }
         return switch (message) {
-            case PreVoteRequest request -> {
-                LogEnd candidate = new LogEnd(request.getLastLogTerm(), request.getLastLogIndex());
-                logs.put(request.getSender(), candidate);
-                yield isNewest(raft, request.getSender(), candidate);
-            }
+            case PreVoteRequest request ->
+                supports(raft, request.getSender(), new LogEnd(request.getLastLogTerm(), request.getLastLogIndex()));
             case VoteRequest request ->
-                isNewest(raft, request.getSender(), new LogEnd(request.getLastLogTerm(), request.getLastLogIndex()));
+                supports(raft, request.getSender(), new LogEnd(request.getLastLogTerm(), request.getLastLogIndex()));
             case PreVoteResponse vote -> !vote.isGranted() || isNewest(raft, raft.localEndpoint(), ownLog(raft));
             default -> true;
         };
@@ -69,6 +66,11 @@ final class Unverified {
                 || (message instanceof AppendEntriesRequest request
                         && request.getTerm() == raft.term()
                         && ownLog(raft).isAtLeast(new LogEnd(request.getTerm(), request.getCommitIndex())));
+    }
+
+    private boolean supports(RaftState raft, RaftEndpoint candidate, LogEnd log) {
+        logs.put(candidate, log);
+        return isNewest(raft, candidate, log);
     }
 
     private boolean isNewest(RaftState raft, RaftEndpoint candidate, LogEnd log) {

@@ -1,5 +1,6 @@
 package dev.ashlar.raft.engine;
 
+import io.microraft.RaftRole;
 import java.util.List;
 
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,24 @@ class UnverifiedTest extends SimScenarioTest {
         assertWrites(1);
 
         restartUnverified(a, b, c);
+
+        assertConverges();
+    }
+
+    /** A candidate whose requests are not refused repeats them, and never asks for pre-votes again. */
+    @Test
+    void aVoterThatWasCutOffAsACandidateCountsToo() {
+        start(3);
+        var unused = a.transfer(0, cluster.member(c.id));
+        until(() -> c.group(0).node().state().role() == RaftRole.CANDIDATE);
+        cluster.world.isolate(c.id, cluster.others(c));
+        cluster.world.runFor(10 * SECOND);
+        assertWrites(1);
+        assertThat(c.group(0).node().state().role()).as("setup").isEqualTo(RaftRole.CANDIDATE);
+
+        restartUnverified(a, b);
+        cluster.world.runFor(SECOND);
+        cluster.world.heal();
 
         assertConverges();
     }

@@ -19,7 +19,6 @@ import dev.ashlar.acceptance.backup.AshlarCli;
 import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
-import dev.ashlar.common.cluster.DiskMark;
 import dev.ashlar.common.disk.FileTree;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -147,9 +146,9 @@ class VolumeSnapshotsTest {
         try {
             return !Files.exists(file)
                     ? 0
-                    : Stream.of(new ObjectMapper().readValue(file.toFile(), DiskMark[].class))
-                            .filter(mark -> mark.store().startsWith(store.name() + "."))
-                            .mapToLong(DiskMark::logPosition)
+                    : new ObjectMapper().readTree(file.toFile()).valueStream()
+                            .filter(mark -> mark.path("store").asText().startsWith(store.name() + "."))
+                            .mapToLong(mark -> mark.path("log_position").asLong())
                             .sum();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
