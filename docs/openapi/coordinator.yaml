@@ -840,6 +840,8 @@ components:
         capacity_bytes:
           type: integer
           format: int64
+        intent:
+          type: string
     CoordinatorInfo:
       type: object
       required:
@@ -944,6 +946,18 @@ components:
           format: int32
         migration:
           type: string
+    KeyspaceLoad:
+      type: object
+      properties:
+        number:
+          type: integer
+          format: int32
+        requests_per_s:
+          type: number
+          format: double
+        refused_per_s:
+          type: number
+          format: double
     StoreLoad:
       type: object
       properties:
@@ -968,6 +982,10 @@ components:
         latency_ms_total:
           type: integer
           format: int64
+        keyspaces:
+          type: array
+          items:
+            $ref: "#/components/schemas/KeyspaceLoad"
     Timeline:
       type: object
       properties:

@@ -3458,6 +3458,8 @@ components:
         capacity_bytes:
           type: integer
           format: int64
+        intent:
+          type: string
     CoordinatorInfo:
       type: object
       required:
@@ -3593,6 +3595,16 @@ components:
         cleaning:
           type: boolean
           description: Whether a compaction is still freeing space
+        declared:
+          type: boolean
+          description: "Whether a declaration sets the limits, and undoes other changes\
+            \ of them"
+        prefixes:
+          type: array
+          items:
+            type: string
+          description: The prefixes that the token may read; the empty one is for
+            all keys
     KeyspaceLimits:
       type: object
       required:
@@ -3671,6 +3683,18 @@ components:
           format: int32
         migration:
           type: string
+    KeyspaceLoad:
+      type: object
+      properties:
+        number:
+          type: integer
+          format: int32
+        requests_per_s:
+          type: number
+          format: double
+        refused_per_s:
+          type: number
+          format: double
     StoreLoad:
       type: object
       properties:
@@ -3695,6 +3719,10 @@ components:
         latency_ms_total:
           type: integer
           format: int64
+        keyspaces:
+          type: array
+          items:
+            $ref: "#/components/schemas/KeyspaceLoad"
     Timeline:
       type: object
       properties:

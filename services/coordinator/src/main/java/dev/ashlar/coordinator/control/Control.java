@@ -347,6 +347,7 @@ public final class Control {
                 commands.addFirst(new ClusterCommand.Finalize(OldData.FORMAT, wallMs.getAsLong()));
             }
             commands.addAll(damageEvents(leading, state, observed));
+            commands.addAll(Outages.decide(state, observed, group.journal(), nowMs, wallMs.getAsLong()));
             commands.replaceAll(command -> withCause(command, state, leading, nowMs));
         }
         List<CompletableFuture<?>> outcomes = new ArrayList<>();
@@ -379,6 +380,17 @@ public final class Control {
         session()
                 .filter(leading -> !recorded && group.state().initialized() && leading.isNewCrash(name, crash))
                 .ifPresent(leading -> record(leading, EventKinds.COORDINATOR_CRASHED, name, crash));
+    }
+
+    /** Records the end of a period of which this coordinator has no observations. Only the leader does. */
+    public void unobservedFor(long ms) {
+        session()
+                .ifPresent(leading -> record(
+                        leading,
+                        EventKinds.CLUSTER_UNOBSERVED,
+                        "cluster",
+                        "the last " + ms / 1_000 + " s were not observed, as when no coordinator leads; it is not"
+                                + " known whether the shards served in that time"));
     }
 
     private void record(Session leading, String kind, String subject, String reason) {

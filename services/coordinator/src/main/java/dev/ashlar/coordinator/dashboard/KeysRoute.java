@@ -1,7 +1,11 @@
 package dev.ashlar.coordinator.dashboard;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
@@ -48,6 +52,11 @@ public class KeysRoute {
     /** Timeout without a byte in either direction. A store answers a write within 10 s. */
     private static final int IDLE_TIMEOUT_S = 30;
 
+    /** A store that takes longer to begin a response is asked last. A hanging store counts as up for 10 s. */
+    private static final long SLOW_MS = 2_000;
+
+    private static final long SLOW_REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     /** Maximum size of a batch, in bytes. A store has no such limit: larger imports go there. */
     static final int BATCH_BYTES_MAX = 16 << 20;
 
@@ -71,6 +80,7 @@ public class KeysRoute {
             HttpHeaders.IF_NONE_MATCH,
             "Idempotency-Key",
             "Ashlar-Fencing",
+            "Ashlar-Force",
             "Ashlar-Lease");
     private static final List<CharSequence> RESPONSE_HEADERS = List.of(
             HttpHeaders.CONTENT_TYPE,
@@ -87,7 +97,10 @@ public class KeysRoute {
             "Ashlar-Shard");
 
     private final Supplier<List<String>> stores;
+    private final Vertx vertx;
     private final Relay relay;
+    /** By address, when a store last failed to begin a response within {@link #SLOW_MS}, by the monotonic clock. */
+    private final Map<String, Long> slowAtNanos = new ConcurrentHashMap<>();
 
     @Inject
     KeysRoute(CoordinatorNode node, Vertx vertx, Access access) {
@@ -101,6 +114,7 @@ public class KeysRoute {
      */
     KeysRoute(Supplier<List<String>> stores, Vertx vertx, Access access) {
         this.stores = stores;
+        this.vertx = vertx;
         this.relay = new Relay(
                 "store",
                 vertx,
@@ -176,13 +190,29 @@ public class KeysRoute {
     }
 
     private void forward(HttpServerRequest request) {
-        Relay.Request onward = new Relay.Request(stores.get(), request.method(), request.uri(), headers -> {
+        List<String> addresses = slowOnesLast();
+        long timer = vertx.setTimer(SLOW_MS, _ -> {
+            if (!request.response().headWritten()) {
+                addresses.stream().findFirst().ifPresent(address -> slowAtNanos.put(address, System.nanoTime()));
+            }
+        });
+        Relay.Request onward = new Relay.Request(addresses, request.method(), request.uri(), headers -> {
             headers.remove(HttpHeaders.AUTHORIZATION);
             Relay.copy(REQUEST_HEADERS, request.headers(), headers);
         });
         relay.stream(request, onward, true, (from, to) -> {
+            vertx.cancelTimer(timer);
             Relay.copy(RESPONSE_HEADERS, from, to);
             PageHeaders.set(to, VALUE_POLICY);
         });
+    }
+
+    private List<String> slowOnesLast() {
+        long now = System.nanoTime();
+        slowAtNanos.values().removeIf(at -> now - at > SLOW_REMEMBERED_NANOS);
+        Map<String, Long> slow = Map.copyOf(slowAtNanos);
+        return stores.get().stream()
+                .sorted(Comparator.comparingLong(address -> slow.getOrDefault(address, Long.MIN_VALUE)))
+                .toList();
     }
 }

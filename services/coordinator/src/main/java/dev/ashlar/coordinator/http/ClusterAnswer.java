@@ -56,13 +56,16 @@ public class ClusterAnswer {
         Optional<StorePhases> leading = running.control().phases();
         StorePhases phases = leading.orElseGet(running.control()::agreedPhases);
         List<ShardInfo> shards = ClusterViews.shards(state, phases.observed(), phases.nowMs());
-        List<StoreInfo> stores = ClusterViews.stores(state, phases);
+        List<StoreInfo> stores = ClusterViews.stores(state, phases).stream()
+                .map(store -> leading.isPresent() ? store : store.secondHand(false))
+                .toList();
         List<CoordinatorInfo> coordinators = node.members().stream()
                 .map(member -> coordinator(running, member, phases.wallMs()))
                 .toList();
         GroupHealth group = GroupHealth.of(node, running.group());
         Health health = leading.isPresent()
                 ? Health.of(state, phases.observed(), node.silentMembers(), phases.nowMs())
+                        .withStopped(state, phases)
                         .during(running.control().seeding())
                         .delayedBy(running.control().placementObstacle(), node.silentMembers())
                         .closedBy(running.control().migration())
@@ -113,17 +116,16 @@ public class ClusterAnswer {
 
     /** A follower knows the map but not who is alive. */
     private Health follower(CoordinatorNode.Running running) {
-        List<String> problems = new ArrayList<>();
         Optional<String> leader = running.group().leader();
-        problems.add(
+        return Health.unknown(
                 leader.isPresent()
                         ? node.name() + " does not lead the coordinators and did not reach "
                                 + StoreId.parse(leader.get()).name() + ", which does"
-                        : "the coordinators have no leader; reads and writes continue");
-        return new Health("degraded", problems);
+                        : "the coordinators have no leader");
     }
 
     private ClusterView notFormed() {
+        Health health = Health.unknown("the coordinators' group is not formed yet: " + node.waitingFor());
         return new ClusterView(
                 "",
                 node.name(),
@@ -132,8 +134,8 @@ public class ClusterAnswer {
                 List.of(),
                 List.of(),
                 List.of(),
-                "unavailable",
-                List.of("the coordinators' group is not formed yet: " + node.waitingFor()),
+                health.word(),
+                health.problems(),
                 access.isOn(),
                 Timeline.NONE);
     }

@@ -43,7 +43,10 @@ public class TimelineKeeper {
         if (node.running().filter(running -> running.group().leads()).isPresent()) {
             ClusterView view = own.view();
             if (view.authoritative()) {
-                recorder.record(view, System.currentTimeMillis());
+                long gapMs = recorder.record(view, System.currentTimeMillis());
+                if (gapMs > 0) {
+                    node.running().ifPresent(running -> running.control().unobservedFor(gapMs));
+                }
             }
         }
     }

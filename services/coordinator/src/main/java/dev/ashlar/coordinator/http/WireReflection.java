@@ -100,6 +100,7 @@ import dev.ashlar.coordinator.state.StoreRecord;
             StoreId.class,
             StoreInfo.class,
             StoreLoad.class,
+            StoreLoad.KeyspaceLoad.class,
             StopRequest.class,
             StoreRecord.class,
             Timeline.class,

@@ -2,6 +2,7 @@ package dev.ashlar.coordinator.view;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 import dev.ashlar.common.cluster.ArchiveStatus;
@@ -98,6 +99,7 @@ public final class ClusterViews {
                 phase.phase().word(),
                 phase.reason(),
                 running.isPresent() ? phases.lagEntries(store) : 0,
-                seen.map(s -> s.dataBytes() + s.diskFreeBytes()).orElse(0L));
+                seen.map(s -> s.dataBytes() + s.diskFreeBytes()).orElse(0L),
+                store.intent().name().toLowerCase(Locale.ROOT));
     }
 }

@@ -33,15 +33,27 @@ import dev.ashlar.coordinator.state.StoreRecord;
  *   <li>{@code unavailable}: some keys cannot be written, because the shards are not placed or not migrated yet, or a
  *       shard has no leader or cannot commit.
  *   <li>{@code degraded}: all keys are served, but a store, replica or coordinator is missing, starts, stops, has an
- *       alarm or is no healthy voter ({@link VoterHealth}). Also while a new leading coordinator is still collecting heartbeats.
+ *       alarm or is no healthy voter ({@link VoterHealth}). Also while a new leading coordinator is still
+ *       collecting heartbeats, once it has heard of a leader for each shard.
+ *   <li>{@code unknown}: this coordinator does not lead, or has not heard of the leaders yet.
  *   <li>{@code ok}: none of this.
  * </ol>
  *
- * @param word ok, degraded or unavailable
+ * @param word ok, degraded, unavailable or unknown
  */
 public record Health(String word, List<String> problems) {
     private static final Set<Phase> RUNNING = Set.of(Phase.CATCHING_UP, Phase.SERVING, Phase.WAITING_TO_STOP);
     private static final String COLLECTING = "the new leading coordinator is still collecting heartbeats";
+
+    /** The health as a coordinator states it that receives no heartbeats, for the given reason. */
+    public static Health unknown(String reason) {
+        return new Health(
+                "unknown",
+                List.of(
+                        reason,
+                        "it is not known whether the cluster serves: stores serve without coordinators, and"
+                                + " `ashlar status` asks a store"));
+    }
 
     /** The health as the leading coordinator determines it. */
     public static Health of(ClusterState state, Observed observed, List<String> silentCoordinators, long nowMs) {
@@ -75,11 +87,34 @@ public record Health(String word, List<String> problems) {
         problems.addAll(StuckDecommission.of(state, observed, nowMs));
         silentCoordinators.forEach(name -> problems.add(silent(name)));
         if (gathering) {
-            return new Health("degraded", List.of(COLLECTING));
+            return new Health(outages.isEmpty() ? "degraded" : "unknown", List.of(COLLECTING));
         }
         List<String> all = new ArrayList<>(outages);
         all.addAll(problems);
         return new Health(!outages.isEmpty() ? "unavailable" : problems.isEmpty() ? "ok" : "degraded", all);
+    }
+
+    /**
+     * This health with the shards whose voters have stopped as planned and left no majority. The last report of such a
+     * shard's leader still counts as current for some seconds.
+     */
+    public Health withStopped(ClusterState state, StorePhases phases) {
+        if (!word.equals("ok") && !word.equals("degraded")) {
+            return this;
+        }
+        List<String> outages = new ArrayList<>();
+        for (ShardRecord shard : state.shards().values()) {
+            List<String> stopped = shard.voters().stream()
+                    .flatMap(voter -> state.store(voter.store()).stream())
+                    .filter(store -> phases.of(store).equals(PhaseAndReason.STOPPED))
+                    .map(store -> store.id().name())
+                    .toList();
+            if (!isCollecting() && 2 * stopped.size() >= shard.voters().size()) {
+                outages.add("shard " + shard.shard() + ClusterView.CANNOT_COMMIT + ": too few voters are left after"
+                        + " the stop of " + String.join(", ", stopped));
+            }
+        }
+        return outages.isEmpty() ? this : new Health("unavailable", outages).plus(problems);
     }
 
     /** This health with the state of a seeding, if that keeps the cluster from serving. */
@@ -164,9 +199,9 @@ public record Health(String word, List<String> problems) {
         return new Health(word.equals("ok") ? "degraded" : word, all);
     }
 
-    /** Whether the cluster is degraded, and has only the problems that any restart of these processes causes. */
+    /** Whether the cluster has no known outage, and has only the problems that any restart of these processes causes. */
     boolean isExplainedByRestartOf(List<String> processes) {
-        if (!word.equals("degraded") || processes.isEmpty()) {
+        if (!(word.equals("degraded") || isCollecting()) || processes.isEmpty()) {
             return false;
         }
         String name = processes.stream().map(Pattern::quote).collect(Collectors.joining("|", "(?:", ")"));

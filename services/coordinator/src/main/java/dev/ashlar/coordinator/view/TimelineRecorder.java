@@ -13,6 +13,7 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.Event;
+import dev.ashlar.common.cluster.EventKinds;
 import dev.ashlar.common.cluster.Phase;
 import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreInfo;
@@ -23,6 +24,7 @@ import dev.ashlar.common.cluster.Timeline.PhaseChange;
 import dev.ashlar.common.cluster.Timeline.Sample;
 import dev.ashlar.coordinator.journal.Journal;
 import dev.ashlar.coordinator.journal.VisibleEvents;
+import dev.ashlar.coordinator.membership.Timing;
 
 /**
  * Builds the {@link Timeline} from successive views of the cluster. It is kept in memory: a follower
@@ -33,6 +35,12 @@ public final class TimelineRecorder {
     static final long STEP_MS = 5_000;
     static final int CHANGES_MAX = 2_000;
     static final int EVENTS_MAX = 100;
+
+    private static final Set<String> OTHER_EVENTS =
+            Set.of("stop_held", EventKinds.SHARD_LEADER_LOST, EventKinds.SHARD_SERVES, EventKinds.CLUSTER_UNOBSERVED);
+
+    /** Longest time between two views that is no gap. It covers the age of a follower's copy, and an election. */
+    static final long GAP_MS = 7_000;
 
     /** Two times of a heartbeat that are closer than this are of one heartbeat, read from two clocks. */
     private static final long SAME_HEARTBEAT_MS = 100;
@@ -69,9 +77,21 @@ public final class TimelineRecorder {
     private final Map<Integer, Integer> terms = new HashMap<>();
     private Step step = new Step();
     private long nowMs;
+    private long gapEndMs;
 
-    /** Adds the leader's view at a time of the wall clock. */
-    public synchronized void record(ClusterView view, long wallMs) {
+    /**
+     * Adds the leader's view at a time of the wall clock. The phases in a gap before it are unknown.
+     *
+     * @return the length of that gap in milliseconds; 0 without one
+     */
+    public synchronized long record(ClusterView view, long wallMs) {
+        long gapMs = nowMs > 0 && wallMs - nowMs > GAP_MS ? wallMs - nowMs : 0;
+        if (gapMs > 0) {
+            gapEndMs = wallMs;
+            lastChanges.replaceAll(
+                    (name, last) -> new PhaseChange(nowMs, name, Phase.UNKNOWN.word(), last.version(), false));
+            changes.addAll(lastChanges.values());
+        }
         // The clock of a new leader may be behind that of the last one.
         nowMs = Math.max(nowMs, wallMs);
         long stepAtMs = nowMs - nowMs % STEP_MS;
@@ -105,6 +125,7 @@ public final class TimelineRecorder {
         }
         view.shards().forEach(this::recordLeader);
         trim(present);
+        return gapMs;
     }
 
     private void recordProcess(String name, long incarnation, String phase, String reason, String version) {
@@ -114,7 +135,10 @@ public final class TimelineRecorder {
         }
         boolean planned = reason.equals(Phase.PLANNED_STOP);
         PhaseChange last = lastChanges.get(name);
+        // After a gap, a process that never stopped needs some seconds to find the leading coordinator.
+        boolean mayBeSearching = Phase.of(phase) == Phase.DOWN && !planned && nowMs - gapEndMs < Timing.DOWN_AFTER_MS;
         if (Phase.of(phase) != Phase.UNKNOWN
+                && !mayBeSearching
                 && (last == null
                         || !last.phase().equals(phase)
                         || !last.version().equals(version)
@@ -223,7 +247,7 @@ public final class TimelineRecorder {
                 .takeWhile(event -> event.atMs() >= fromMs)
                 .filter(event -> event.kind().startsWith("store_")
                         || event.kind().startsWith("coordinator_")
-                        || event.kind().equals("stop_held"))
+                        || OTHER_EVENTS.contains(event.kind()))
                 .limit(EVENTS_MAX)
                 // Every token may read the timeline, also through a store.
                 .map(VisibleEvents::withoutOperator)

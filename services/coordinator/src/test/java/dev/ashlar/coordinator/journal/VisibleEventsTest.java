@@ -31,6 +31,7 @@ class VisibleEventsTest {
             auth_changed     | by user u at ::1: add user "x in keyspace a                  | hidden
             backup_sent      | by an anonymous client at ::1: a backup of 1 shard           | a backup of 1 shard
             partial_backup_sent | by token root at ::1: a backup, without keyspace a and b  | hidden
+            lock_forced      | by token root at ::1: in keyspace "a", release the lock keyspace, held by a | hidden
             of_a_later_release | by token root at ::1: rename b                             | hidden
             store_draining   | ordered by token user:ana@example.com at 10.0.0.7            | ordered by an operator
             leader_preferred | store-1: ordered by the automatic rollout | store-1: ordered by the automatic rollout

@@ -139,6 +139,21 @@ class SummariesTest {
     }
 
     @Test
+    void theStopOfAMajorityIsAnOutageAtOnce() {
+        event(EventKinds.STORE_STOPPED, "store-1");
+        event(EventKinds.STORE_STOPPED, "store-2");
+
+        assertThat(summary(0).progressing()).isFalse();
+        assertThat(summary(0).text()).endsWith("A shard cannot commit writes.");
+    }
+
+    @Test
+    void aNewLeadingCoordinatorThatHasHeardOfNoLeaderDoesNotKnowTheHealth() {
+        assertThat(Health.of(state, Observed.nothing(NOW), List.of(), NOW).word())
+                .isEqualTo("unknown");
+    }
+
+    @Test
     void aRestartHidesNoOtherProblem() {
         beat("store-1", "ready", "disk_full");
         assertThat(summary(0).faultTolerance()).isZero();
@@ -206,7 +221,9 @@ class SummariesTest {
         Observed observed = observations.snapshot();
         StorePhases phases = new StorePhases(observed, journal, Map.of(), Map.of(), NOW, WALL + msAfterEvents);
         List<StoreInfo> stores = ClusterViews.stores(state, phases);
-        Health health = Health.of(state, observed, List.of(), NOW).with(stores, coordinators);
+        Health health = Health.of(state, observed, List.of(), NOW)
+                .withStopped(state, phases)
+                .with(stores, coordinators);
         return Summaries.of(state, stores, coordinators, health, phases);
     }
 }

@@ -80,6 +80,25 @@ class TimelineRecorderTest {
     }
 
     @Test
+    void aTimeWithoutViewsIsUnknownUntilTheStoreIsHeardOrStaysSilent() {
+        assertThat(recorder.record(view(1, "serving", "1", 1), at(0))).isZero();
+        assertThat(recorder.record(view(1, "vanished", "1", 1), at(25))).isEqualTo(25_000);
+        recorder.record(view(1, "serving", "1", 1), at(27));
+        for (int second = 50; second <= 60; second++) {
+            recorder.record(view(1, "vanished", "1", 1), at(second));
+        }
+
+        assertThat(recorder.timeline(journal).changes())
+                .extracting(PhaseChange::atMs, PhaseChange::phase)
+                .containsExactly(
+                        tuple(at(0), "serving"),
+                        tuple(at(0), "unknown"),
+                        tuple(at(27), "serving"),
+                        tuple(at(27), "unknown"),
+                        tuple(at(60), "down"));
+    }
+
+    @Test
     void onlyTheLastQuarterOfAnHourIsKeptAndHowEachLaneBegins() {
         journal.append(List.of(
                 new Event(1, at(0), "store_down", "a", ""),
@@ -133,7 +152,7 @@ class TimelineRecorderTest {
                 0,
                 List.of(),
                 load,
-                phase,
+                phase.equals("vanished") ? "down" : phase,
                 phase.equals("down") ? "planned stop" : "",
                 0,
                 0);

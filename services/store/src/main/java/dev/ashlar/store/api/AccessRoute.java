@@ -25,6 +25,8 @@ import dev.ashlar.access.filter.AccessMetrics;
 import dev.ashlar.access.filter.Origins;
 import dev.ashlar.access.filter.Permission;
 import dev.ashlar.access.filter.RuleTable;
+import dev.ashlar.access.token.Grant;
+import dev.ashlar.access.token.Token;
 import dev.ashlar.common.admission.ConcurrencyLimit;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.query.PercentDecoder;
@@ -40,6 +42,7 @@ import dev.ashlar.store.config.StoreConfig;
  */
 @Singleton
 public class AccessRoute {
+    private final Access access;
     private final AccessFilter filter;
     private final Origins origins;
     private final StoreAdmission admission;
@@ -52,6 +55,7 @@ public class AccessRoute {
             StoreAdmission admission,
             MeterRegistry metrics,
             @ConfigProperty(name = "quarkus.http.host") String httpHost) {
+        this.access = access;
         this.admission = admission;
         List<String> ownHosts = Stream.concat(
                         Stream.of(config.advertiseHost()), config.etcdDefaultHosts().orElse(List.of()).stream())
@@ -115,6 +119,14 @@ public class AccessRoute {
     /** Whether the request's token has a permission. See {@link AccessFilter#permits}. */
     public boolean permits(HttpServerRequest request, Permission need) {
         return filter.permits(request, need);
+    }
+
+    /** The prefixes that the request's token may read in a keyspace, in order. */
+    public List<String> readable(HttpServerRequest request, String keyspace) {
+        Token token = access.tokenOf(request).orElse(Token.NOBODY).in(keyspace);
+        return token.mayRead("")
+                ? List.of("")
+                : token.grants().stream().map(Grant::prefix).distinct().sorted().toList();
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.ashlar.store.api;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import jakarta.inject.Singleton;
@@ -28,6 +29,13 @@ public class RecentLoad {
     private final LongAdder[] within =
             Stream.generate(LongAdder::new).limit(WITHIN_MS.length).toArray(LongAdder[]::new);
     private final Deque<Sample> samples = new ArrayDeque<>();
+    /** Null until the first measurement. */
+    private volatile List<StoreLoad.KeyspaceLoad> keyspaces;
+
+    /** Sets the rates of the keyspaces, busiest first. */
+    public void setKeyspaces(List<StoreLoad.KeyspaceLoad> measured) {
+        keyspaces = measured;
+    }
 
     /** Adds a completed request to the request rates and latency that this store reports to the coordinators. */
     void add(boolean read, boolean isFailed, long nanos) {
@@ -71,7 +79,8 @@ public class RecentLoad {
                 p99Ms(first, last),
                 last.reads() + last.writes(),
                 last.failed(),
-                latencyMicros.sum() / 1_000);
+                latencyMicros.sum() / 1_000,
+                keyspaces);
     }
 
     private static double perSecond(long count, double seconds) {

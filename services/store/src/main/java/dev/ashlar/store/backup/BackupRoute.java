@@ -27,7 +27,6 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupWriter;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
-import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
@@ -185,14 +184,13 @@ public class BackupRoute {
         for (int shard = 0; shard < header.shards(); shard++) {
             sections.write(shard, wanted, backup);
         }
-        long items = backup.finish().stream().mapToLong(ShardSummary::items).sum();
+        backup.finish();
         // The alerts and the dashboard take the last backup_sent for the newest complete backup.
         audit.event(
                 excluded.isEmpty() ? "backup_sent" : "partial_backup_sent",
                 actor,
-                "a backup of " + header.shards() + (header.shards() == 1 ? " shard" : " shards") + " and " + items
-                        + (items == 1 ? " key" : " keys") + " was sent in "
-                        + (System.nanoTime() - startNanos) / 1_000_000 + " ms"
+                "a backup of " + header.shards() + (header.shards() == 1 ? " shard" : " shards")
+                        + " and the keyspaces was sent in " + (System.nanoTime() - startNanos) / 1_000_000 + " ms"
                         + (excluded.isEmpty() ? "" : ", without " + excluded.words()));
     }
 

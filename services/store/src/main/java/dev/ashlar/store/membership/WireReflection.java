@@ -60,6 +60,7 @@ import dev.ashlar.common.cluster.Timeline;
             StopRequest.class,
             StoreInfo.class,
             StoreLoad.class,
+            StoreLoad.KeyspaceLoad.class,
             Timeline.class,
             Timeline.Sample.class,
             Timeline.PhaseChange.class,

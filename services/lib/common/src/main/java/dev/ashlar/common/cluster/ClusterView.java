@@ -4,8 +4,8 @@ import java.util.List;
 
 /**
  * Response of {@code GET /v1/cluster}. {@code source} is the process whose view it is; {@code authoritative} is true
- * from the leading coordinator; {@code health} is ok, degraded or unavailable, and {@code problems} gives the reasons.
- * {@code warnings} need a person's attention, but do not affect the health. Each begins with a code and a colon.
+ * from the leading coordinator; {@code health} is ok, degraded, unavailable or unknown, and {@code problems} gives the
+ * reasons. {@code warnings} need a person's attention, but do not affect the health. Each begins with a code and a colon.
  */
 public record ClusterView(
         String clusterId,

@@ -1,6 +1,6 @@
 package dev.ashlar.common.cluster;
 
-/** Kinds of {@link Event} that tell a planned stop from a crash. */
+/** Kinds of {@link Event} that tell a planned stop from a crash, and that mark outages. */
 public final class EventKinds {
     public static final String STORE_REGISTERED = "store_registered";
     /** The coordinators have permitted a store to stop. */
@@ -12,6 +12,12 @@ public final class EventKinds {
 
     public static final String COORDINATOR_STOPPING = "coordinator_stopping";
     public static final String COORDINATOR_CRASHED = "coordinator_crashed";
+
+    public static final String SHARD_LEADER_LOST = "shard_leader_lost";
+    /** A shard has a leader after {@link #SHARD_LEADER_LOST}. */
+    public static final String SHARD_SERVES = "shard_serves";
+    /** The end of a period in which no leading coordinator observed the cluster. */
+    public static final String CLUSTER_UNOBSERVED = "cluster_unobserved";
 
     private EventKinds() {}
 }

@@ -9,6 +9,7 @@ import java.util.List;
  * @param phaseReason for people: for whom the store waits, or why it is down; may be empty
  * @param lagEntries committed log entries that the slowest replica of the store had not applied at its last heartbeat
  * @param capacityBytes {@code dataBytes} plus the free space of the disk; 0 when unknown
+ * @param intent serve, drain or decommission: the order that stands, also while the store is down; empty when unknown
  */
 public record StoreInfo(
         String name,
@@ -28,16 +29,60 @@ public record StoreInfo(
         String phase,
         String phaseReason,
         long lagEntries,
-        long capacityBytes) {
+        long capacityBytes,
+        String intent) {
 
     /** A missing phase, as in an old {@code map.json}, is derived from the state. */
     public StoreInfo {
         load = load == null ? StoreLoad.UNKNOWN : load;
+        intent = intent == null ? "" : intent;
         phaseReason = phaseReason == null ? "" : phaseReason;
         if (phase == null || phase.isEmpty()) {
             StoreState agreed = StoreState.of(state);
             phase = (agreed == StoreState.DOWN || agreed == StoreState.LOST ? Phase.DOWN : Phase.SERVING).word();
         }
+    }
+
+    /** A store whose intent is unknown. */
+    public StoreInfo(
+            String name,
+            String diskId,
+            String zone,
+            String state,
+            long incarnation,
+            String httpAddress,
+            String peerAddress,
+            String version,
+            long lastSeenMsAgo,
+            int leaders,
+            int replicas,
+            long dataBytes,
+            List<String> alarms,
+            StoreLoad load,
+            String phase,
+            String phaseReason,
+            long lagEntries,
+            long capacityBytes) {
+        this(
+                name,
+                diskId,
+                zone,
+                state,
+                incarnation,
+                httpAddress,
+                peerAddress,
+                version,
+                lastSeenMsAgo,
+                leaders,
+                replicas,
+                dataBytes,
+                alarms,
+                load,
+                phase,
+                phaseReason,
+                lagEntries,
+                capacityBytes,
+                "");
     }
 
     /**
@@ -76,6 +121,7 @@ public record StoreInfo(
                 newPhase,
                 reason,
                 0,
-                0);
+                0,
+                intent);
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
  * @param stepMs length of a sample; 0 when there is no timeline
  * @param samples one for each step in which a coordinator led
  * @param changes phase changes, including each process's last change before {@code fromMs}
- * @param events the newest events of the journal that concern processes
+ * @param events the newest events of the journal that concern processes or outages
  */
 public record Timeline(
         long fromMs, long toMs, long stepMs, List<Sample> samples, List<PhaseChange> changes, List<Event> events) {
@@ -28,7 +28,8 @@ public record Timeline(
     public record Sample(long atMs, double requestsPerS, long failed, long p99Ms, int restarts, int leaderChanges) {}
 
     /**
-     * A process has this {@link Phase} and version from {@code atMs} until its next change.
+     * A process has this {@link Phase} and version from {@code atMs} until its next change. The phase is unknown
+     * while no coordinator leads.
      *
      * @param planned whether the process is down after a planned stop
      */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import jakarta.inject.Inject;
@@ -58,6 +59,7 @@ public class DeclaredKeyspaces {
     private final Map<String, String> refusals = new ConcurrentHashMap<>();
 
     private volatile Map<String, String> problems = Map.of();
+    private volatile Set<String> declaredNames = Set.of();
 
     @Inject
     DeclaredKeyspaces(
@@ -86,6 +88,11 @@ public class DeclaredKeyspaces {
     /** Declarations that have no effect, with the reason, by keyspace name. The directory itself has the empty name. */
     Map<String, String> problems() {
         return problems;
+    }
+
+    /** Whether a valid declaration sets the limits of a keyspace. */
+    boolean declares(String name) {
+        return declaredNames.contains(name);
     }
 
     private void awaitReplicas(Path declared) {
@@ -162,6 +169,7 @@ public class DeclaredKeyspaces {
             }
         });
         publish(found);
+        declaredNames = Set.copyOf(valid);
         return Future.join(creations).transform(_ -> Future.succeededFuture(valid));
     }
 

@@ -106,7 +106,13 @@ public class KeyspacesResource {
             int number,
 
             @Schema(description = "Whether a compaction is still freeing space")
-            boolean cleaning) {}
+            boolean cleaning,
+
+            @Schema(description = "Whether a declaration sets the limits, and undoes other changes of them")
+            boolean declared,
+
+            @Schema(description = "The prefixes that the token may read; the empty one is for all keys")
+            List<String> prefixes) {}
 
     @RegisterForReflection
     @Schema(requiredProperties = {"name", "quota_bytes", "requests_per_s"})
@@ -159,7 +165,7 @@ public class KeyspacesResource {
         return new KeyspaceList(
                 report.getKeyspacesList().stream()
                         .filter(keyspace -> access.permits(request, new Permission.Keyspace(keyspace.getName())))
-                        .map(state -> keyspace(state, allApplyNanos))
+                        .map(state -> keyspace(state, allApplyNanos, access.readable(request, state.getName())))
                         .toList(),
                 Stream.concat(declared.problems().entrySet().stream(), retention.problems().entrySet().stream())
                         .filter(problem -> access.permits(request, new Permission.Keyspace(problem.getKey())))
@@ -168,7 +174,7 @@ public class KeyspacesResource {
                 report.getKeysClosed() ? true : null);
     }
 
-    private static Keyspace keyspace(KeyspaceState state, long allApplyNanos) {
+    private Keyspace keyspace(KeyspaceState state, long allApplyNanos, List<String> prefixes) {
         return new Keyspace(
                 state.getName(),
                 state.getRevision(),
@@ -181,7 +187,9 @@ public class KeyspacesResource {
                 TimeUnit.NANOSECONDS.toMillis(state.getApplyNanos()),
                 Math.round(100.0 * state.getApplyNanos() / Math.max(1, allApplyNanos)),
                 state.getNumber(),
-                state.getCleaning());
+                state.getCleaning(),
+                declared.declares(state.getName()),
+                prefixes);
     }
 
     @PUT

@@ -22,6 +22,7 @@ import io.vertx.core.Vertx;
 
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.store.api.RecentLoad;
 import dev.ashlar.store.etcd.adapter.EtcdBackend;
 import dev.ashlar.store.etcd.adapter.EtcdBackends;
 import dev.ashlar.store.etcd.admin.FullKeyspaces;
@@ -53,6 +54,8 @@ public class KeyspaceMetrics {
     private final EtcdBackends backends;
     private final FullKeyspaces full;
     private final IntegrityLoop integrity;
+    private final RecentLoad recent;
+    private final KeyspaceRates rates = new KeyspaceRates();
     private final Map<EtcdBackend, List<Meter>> busiest = new HashMap<>();
     private final Map<KeyspaceEntry, List<Meter>> costliest = new HashMap<>();
 
@@ -63,13 +66,15 @@ public class KeyspaceMetrics {
             LocalKeyspaces local,
             EtcdBackends backends,
             FullKeyspaces full,
-            IntegrityLoop integrity) {
+            IntegrityLoop integrity,
+            RecentLoad recent) {
         this.vertx = vertx;
         this.registry = registry;
         this.local = local;
         this.backends = backends;
         this.full = full;
         this.integrity = integrity;
+        this.recent = recent;
     }
 
     public void start() {
@@ -112,6 +117,7 @@ public class KeyspaceMetrics {
 
                     renewCostliest();
                     renewBusiest();
+                    recent.setKeyspaces(rates.sinceLastCall(backends.loads()));
                     return null;
                 }));
     }

@@ -106,7 +106,7 @@ final class TimelineChart {
         lines.add(IntStream.range(0, versions.size())
                 .mapToObj(n -> versionMark(n).repeat(2) + " " + ClusterTables.text(versions.get(n)))
                 .collect(Collectors.joining("  ")));
-        lines.add("w waiting to stop  v stopping  _ stopped  ^ starting  ~ catching up  x down  ! crash");
+        lines.add("w waiting to stop  v stopping  _ stopped  ^ starting  ~ catching up  x down  ! crash  ? unknown");
         return lines;
     }
 
@@ -142,6 +142,9 @@ final class TimelineChart {
                         here.stream().anyMatch(change -> Phase.of(change.phase()) == Phase.DOWN && !change.planned());
                 return unplanned ? colors.alarm("x") : colors.notice(PHASE_MARKS.substring(i, i + 1));
             }
+        }
+        if (here.stream().anyMatch(change -> Phase.of(change.phase()) == Phase.UNKNOWN)) {
+            return colors.notice("?");
         }
         return here.isEmpty()
                 ? " "
