@@ -137,6 +137,7 @@ paths:
       - $ref: "#/components/parameters/idempotencyKey"
       - $ref: "#/components/parameters/replay"
       - $ref: "#/components/parameters/fencing"
+      - $ref: "#/components/parameters/fencingLease"
       requestBody:
         required: true
         description: "At most 1 MiB. Any Content-Type is accepted, and stored with\
@@ -190,6 +191,7 @@ paths:
       - $ref: "#/components/parameters/idempotencyKey"
       - $ref: "#/components/parameters/replay"
       - $ref: "#/components/parameters/fencing"
+      - $ref: "#/components/parameters/fencingLease"
       responses:
         "204":
           description: Deleted
@@ -208,6 +210,51 @@ paths:
           $ref: "#/components/responses/forbidden"
         "404":
           $ref: "#/components/responses/notFound"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "412":
+          $ref: "#/components/responses/precondition"
+        "414":
+          $ref: "#/components/responses/keyTooLong"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
+  /v1/ttl/{key}:
+    parameters:
+    - $ref: "#/components/parameters/key"
+    post:
+      operationId: renewTtl
+      summary: Restart the ttl of a key that has one
+      tags:
+      - keys
+      parameters:
+      - name: ttl
+        in: query
+        required: true
+        description: From 1s to 8760h
+        schema:
+          $ref: "#/components/schemas/Duration"
+        example: 30s
+      - $ref: "#/components/parameters/ifMatch"
+      - $ref: "#/components/parameters/idempotencyKey"
+      - $ref: "#/components/parameters/fencing"
+      - $ref: "#/components/parameters/fencingLease"
+      responses:
+        "200":
+          $ref: "#/components/responses/written"
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
         "405":
           $ref: "#/components/responses/notAllowed"
         "409":
@@ -356,6 +403,7 @@ paths:
       parameters:
       - $ref: "#/components/parameters/idempotencyKey"
       - $ref: "#/components/parameters/fencing"
+      - $ref: "#/components/parameters/fencingLease"
       requestBody:
         required: true
         content:
@@ -426,6 +474,7 @@ paths:
       parameters:
       - $ref: "#/components/parameters/idempotencyKey"
       - $ref: "#/components/parameters/fencing"
+      - $ref: "#/components/parameters/fencingLease"
       requestBody:
         required: true
         content:
@@ -587,6 +636,11 @@ paths:
           type: integer
           format: int64
           minimum: 0
+      - name: after
+        in: query
+        description: "Of revision `to`, only the keys above this one"
+        schema:
+          $ref: "#/components/schemas/Bound"
       responses:
         "200":
           description: Newest first
@@ -690,6 +744,8 @@ paths:
           $ref: "#/components/responses/internal"
         "503":
           $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
     post:
       operationId: lock
       summary: "Acquire a lock, or renew it"
@@ -699,6 +755,16 @@ paths:
       - locks
       parameters:
       - $ref: "#/components/parameters/fencing"
+      - $ref: "#/components/parameters/fencingLease"
+      - name: Ashlar-Keep-Place
+        in: header
+        description: "In a keyspace, true keeps the owner's place in the queue for\
+          \ 3 s after a request that did not get the lock"
+        schema:
+          type: string
+          enum:
+          - "true"
+          - "false"
       requestBody:
         required: true
         content:
@@ -741,6 +807,8 @@ paths:
           $ref: "#/components/responses/unavailable"
         "504":
           $ref: "#/components/responses/unknown"
+        "507":
+          $ref: "#/components/responses/full"
     delete:
       operationId: unlock
       summary: Release a lock
@@ -754,6 +822,7 @@ paths:
         schema:
           $ref: "#/components/schemas/Owner"
       - $ref: "#/components/parameters/fencing"
+      - $ref: "#/components/parameters/fencingLease"
       requestBody:
         required: false
         content:
@@ -1762,18 +1831,18 @@ paths:
         in: query
         name: quota_bytes
         schema:
-          type: integer
-          format: int64
           minimum: 0
+          format: int64
+          type: integer
       - description: "Limit for the requests per second at each store; 0 for the default,\
           \ as in a new keyspace"
         in: query
         name: requests_per_s
         schema:
-          type: integer
-          format: int32
           maximum: 9999999
           minimum: 0
+          format: int32
+          type: integer
       - $ref: "#/components/parameters/keyspace"
       responses:
         "200":
@@ -1872,8 +1941,7 @@ paths:
     get:
       operationId: getInKeyspace
       summary: "Read a key, or wait until it has changed"
-      description: "As get, in a keyspace. Only the keyspace default of a cluster\
-        \ with one shard takes a ttl or a fence."
+      description: "As get, in a keyspace."
       tags:
       - keyspaces
       parameters:
@@ -1932,8 +2000,7 @@ paths:
     head:
       operationId: headInKeyspace
       summary: "As GET, without the value"
-      description: "As head, in a keyspace. Only the keyspace default of a cluster\
-        \ with one shard takes a ttl or a fence."
+      description: "As head, in a keyspace."
       tags:
       - keyspaces
       parameters:
@@ -1982,8 +2049,7 @@ paths:
     put:
       operationId: putInKeyspace
       summary: Write a key
-      description: "As put, in a keyspace. Only the keyspace default of a cluster\
-        \ with one shard takes a ttl or a fence."
+      description: "As put, in a keyspace."
       tags:
       - keyspaces
       parameters:
@@ -1998,6 +2064,7 @@ paths:
       - $ref: "#/components/parameters/idempotencyKey"
       - $ref: "#/components/parameters/replay"
       - $ref: "#/components/parameters/fencing"
+      - $ref: "#/components/parameters/fencingLease"
       - $ref: "#/components/parameters/lease"
       requestBody:
         required: true
@@ -2046,8 +2113,7 @@ paths:
     delete:
       operationId: deleteInKeyspace
       summary: Delete a key
-      description: "As delete, in a keyspace. Only the keyspace default of a cluster\
-        \ with one shard takes a ttl or a fence."
+      description: "As delete, in a keyspace."
       tags:
       - keyspaces
       parameters:
@@ -2056,6 +2122,7 @@ paths:
       - $ref: "#/components/parameters/idempotencyKey"
       - $ref: "#/components/parameters/replay"
       - $ref: "#/components/parameters/fencing"
+      - $ref: "#/components/parameters/fencingLease"
       responses:
         "204":
           description: Deleted
@@ -2096,8 +2163,7 @@ paths:
     get:
       operationId: scanInKeyspace
       summary: "Keys in order, over all shards"
-      description: "As scan, in a keyspace. Only the keyspace default of a cluster\
-        \ with one shard takes a ttl or a fence."
+      description: "As scan, in a keyspace."
       tags:
       - keyspaces
       parameters:
@@ -2172,8 +2238,7 @@ paths:
       operationId: deleteRangeInKeyspace
       summary: "Delete all keys with a prefix; atomic per shard up to 10,000 of its\
         \ keys"
-      description: "As deleteRange, in a keyspace. Only the keyspace default of a\
-        \ cluster with one shard takes a ttl or a fence."
+      description: "As deleteRange, in a keyspace."
       tags:
       - keyspaces
       parameters:
@@ -2216,19 +2281,66 @@ paths:
           $ref: "#/components/responses/unavailable"
         "504":
           $ref: "#/components/responses/unknown"
+  /v1/keyspaces/{name}/ttl/{key}:
+    parameters:
+    - $ref: "#/components/parameters/keyspace"
+    - $ref: "#/components/parameters/key"
+    post:
+      operationId: renewTtlInKeyspace
+      summary: Restart the ttl of a key that has one
+      description: "As renewTtl, in a keyspace."
+      tags:
+      - keyspaces
+      parameters:
+      - name: ttl
+        in: query
+        required: true
+        description: From 1s to 8760h
+        schema:
+          $ref: "#/components/schemas/Duration"
+        example: 30s
+      - $ref: "#/components/parameters/ifMatch"
+      - $ref: "#/components/parameters/idempotencyKey"
+      - $ref: "#/components/parameters/fencing"
+      - $ref: "#/components/parameters/fencingLease"
+      responses:
+        "200":
+          $ref: "#/components/responses/written"
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "412":
+          $ref: "#/components/responses/precondition"
+        "414":
+          $ref: "#/components/responses/keyTooLong"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
   /v1/keyspaces/{name}/batch:
     parameters:
     - $ref: "#/components/parameters/keyspace"
     post:
       operationId: batchInKeyspace
       summary: Many independent writes in one request
-      description: "As batch, in a keyspace. Only the keyspace default of a cluster\
-        \ with one shard takes a ttl or a fence."
+      description: "As batch, in a keyspace."
       tags:
       - keyspaces
       parameters:
       - $ref: "#/components/parameters/idempotencyKey"
       - $ref: "#/components/parameters/fencing"
+      - $ref: "#/components/parameters/fencingLease"
       requestBody:
         required: true
         content:
@@ -2296,13 +2408,13 @@ paths:
     post:
       operationId: transactionInKeyspace
       summary: "Compares and steps on the keys of one shard, atomic"
-      description: "As transaction, in a keyspace. Only the keyspace default of a\
-        \ cluster with one shard takes a ttl or a fence."
+      description: "As transaction, in a keyspace."
       tags:
       - keyspaces
       parameters:
       - $ref: "#/components/parameters/idempotencyKey"
       - $ref: "#/components/parameters/fencing"
+      - $ref: "#/components/parameters/fencingLease"
       requestBody:
         required: true
         content:
@@ -2362,8 +2474,7 @@ paths:
       operationId: watchInKeyspace
       summary: "Every put and delete from now on, or from a cursor, as server-sent\
         \ events"
-      description: "As watch, in a keyspace. Only the keyspace default of a cluster\
-        \ with one shard takes a ttl or a fence."
+      description: "As watch, in a keyspace."
       tags:
       - keyspaces
       parameters:
@@ -2417,6 +2528,296 @@ paths:
           $ref: "#/components/responses/internal"
         "503":
           $ref: "#/components/responses/unavailable"
+  /v1/keyspaces/{name}/history:
+    parameters:
+    - $ref: "#/components/parameters/keyspace"
+    get:
+      operationId: historyInKeyspace
+      summary: "The latest changes of a key, or of the keys with a prefix"
+      description: "As history, in a keyspace."
+      tags:
+      - keyspaces
+      parameters:
+      - name: key
+        in: query
+        schema:
+          $ref: "#/components/schemas/Key"
+      - name: prefix
+        in: query
+        description: Changes of all keys of a shard that begin with it
+        schema:
+          $ref: "#/components/schemas/Bound"
+      - name: deleted
+        in: query
+        description: "With a prefix: deletions alone"
+        schema:
+          $ref: "#/components/schemas/Flag"
+      - name: shard
+        in: query
+        description: "With a prefix: the shard; 0 when it is left out"
+        schema:
+          type: integer
+          minimum: 0
+      - name: limit
+        in: query
+        schema:
+          type: integer
+          default: 20
+          maximum: 100
+          minimum: 1
+      - name: previous
+        in: query
+        description: Adds the value that each change replaced
+        schema:
+          $ref: "#/components/schemas/Flag"
+      - name: to
+        in: query
+        description: The newest revision that is wanted
+        schema:
+          type: integer
+          format: int64
+          minimum: 0
+      - name: after
+        in: query
+        description: "Of revision `to`, only the keys above this one"
+        schema:
+          $ref: "#/components/schemas/Bound"
+      responses:
+        "200":
+          description: Newest first
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/History"
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "414":
+          $ref: "#/components/responses/keyTooLong"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+  /v1/keyspaces/{name}/locks:
+    parameters:
+    - $ref: "#/components/parameters/keyspace"
+    get:
+      operationId: locksInKeyspace
+      summary: The locks that are held
+      description: "As locks, in a keyspace."
+      tags:
+      - keyspaces
+      parameters:
+      - name: prefix
+        in: query
+        schema:
+          $ref: "#/components/schemas/Bound"
+      - name: limit
+        in: query
+        schema:
+          type: integer
+          default: 1000
+          maximum: 1000
+          minimum: 1
+      responses:
+        "200":
+          description: In the order of their names
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Locks"
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
+  /v1/keyspaces/{keyspace}/locks/{name}:
+    parameters:
+    - $ref: "#/components/parameters/keyspaceOfLock"
+    - name: name
+      in: path
+      required: true
+      description: Encoded like a key
+      schema:
+        $ref: "#/components/schemas/Key"
+      example: "{job-7}lock"
+    get:
+      operationId: lockHolderInKeyspace
+      summary: Who holds a lock
+      description: "As lockHolder, in a keyspace."
+      tags:
+      - keyspaces
+      responses:
+        "200":
+          description: It is held
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/LockHolder"
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "404":
+          $ref: "#/components/responses/notFound"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "414":
+          $ref: "#/components/responses/keyTooLong"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
+    post:
+      operationId: lockInKeyspace
+      summary: "Acquire a lock, or renew it"
+      description: "As lock, in a keyspace."
+      tags:
+      - keyspaces
+      parameters:
+      - $ref: "#/components/parameters/fencing"
+      - $ref: "#/components/parameters/fencingLease"
+      - name: Ashlar-Keep-Place
+        in: header
+        description: "In a keyspace, true keeps the owner's place in the queue for\
+          \ 3 s after a request that did not get the lock"
+        schema:
+          type: string
+          enum:
+          - "true"
+          - "false"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/LockRequest"
+            example:
+              owner: worker-1
+              ttl: 30s
+      responses:
+        "200":
+          description: Held; the token is larger for every later holder
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Lock"
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "412":
+          $ref: "#/components/responses/precondition"
+        "413":
+          $ref: "#/components/responses/tooLarge"
+        "414":
+          $ref: "#/components/responses/keyTooLong"
+        "415":
+          $ref: "#/components/responses/unsupported"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
+        "507":
+          $ref: "#/components/responses/full"
+    delete:
+      operationId: unlockInKeyspace
+      summary: Release a lock
+      description: "As unlock, in a keyspace."
+      tags:
+      - keyspaces
+      parameters:
+      - name: owner
+        in: query
+        schema:
+          $ref: "#/components/schemas/Owner"
+      - $ref: "#/components/parameters/fencing"
+      - $ref: "#/components/parameters/fencingLease"
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              type: object
+              required:
+              - owner
+              additionalProperties: false
+              properties:
+                owner:
+                  $ref: "#/components/schemas/Owner"
+            example:
+              owner: worker-1
+      responses:
+        "204":
+          description: Released
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "404":
+          $ref: "#/components/responses/notFound"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "412":
+          $ref: "#/components/responses/precondition"
+        "413":
+          $ref: "#/components/responses/tooLarge"
+        "414":
+          $ref: "#/components/responses/keyTooLong"
+        "415":
+          $ref: "#/components/responses/unsupported"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
 components:
   securitySchemes:
     token:
@@ -2438,6 +2839,15 @@ components:
       required: true
       description: Name of a keyspace; clients of etcd select it by the first label
         of their host name
+      schema:
+        type: string
+        pattern: "^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$"
+      example: team-a
+    keyspaceOfLock:
+      name: keyspace
+      in: path
+      required: true
+      description: Name of a keyspace
       schema:
         type: string
         pattern: "^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$"
@@ -2524,6 +2934,13 @@ components:
       schema:
         type: string
         pattern: "^.+=[1-9][0-9]{0,17}$"
+    fencingLease:
+      name: Ashlar-Lease
+      in: header
+      description: "With Ashlar-Fencing in a keyspace, the lease of the lock; refused\
+        \ unless it is held under that lease"
+      schema:
+        $ref: "#/components/schemas/LeaseId"
   headers:
     revision:
       description: "The revision of the key, in quotes"
@@ -2786,7 +3203,8 @@ components:
         fencing_token:
           type: integer
           format: int64
-          description: Of the holder; with locked
+          description: "Of the holder, with locked; 0 for a waiter whose turn comes\
+            \ first"
         expires_in_ms:
           type: integer
           format: int64
@@ -3168,6 +3586,15 @@ components:
           format: int64
         shard:
           type: integer
+        lease:
+          $ref: "#/components/schemas/LeaseId"
+          description: In a keyspace; for Ashlar-Lease
+        key:
+          type: string
+          description: "In a keyspace: the key that stands for the lock"
+        text:
+          type: string
+          description: "In a keyspace: the value of that key"
     History:
       type: object
       required:
@@ -3292,8 +3719,17 @@ components:
           description: "Remaining time, unless it is renewed"
         shard:
           type: integer
+        lease:
+          $ref: "#/components/schemas/LeaseId"
+          description: In a keyspace
+        key:
+          type: string
+          description: "In a keyspace: the key that stands for the lock"
+        text:
+          type: string
+          description: "In a keyspace: the value of that key, unless the holder uses\
+            \ the API of etcd"
     ClusterView:
-      type: object
       required:
       - cluster_id
       - source
@@ -3305,6 +3741,7 @@ components:
       - health
       - problems
       - auth
+      type: object
       properties:
         cluster_id:
           type: string
@@ -3348,7 +3785,6 @@ components:
         backup:
           $ref: "#/components/schemas/BackupStatus"
     ShardInfo:
-      type: object
       required:
       - shard
       - epoch
@@ -3357,6 +3793,7 @@ components:
       - leader_replica
       - term
       - revision
+      type: object
       properties:
         shard:
           type: integer
@@ -3383,11 +3820,11 @@ components:
         data:
           $ref: "#/components/schemas/ShardFormat"
     ReplicaInfo:
-      type: object
       required:
       - store
       - replica
       - kind
+      type: object
       properties:
         store:
           type: string
@@ -3397,7 +3834,6 @@ components:
         kind:
           type: string
     StoreInfo:
-      type: object
       required:
       - name
       - disk_id
@@ -3412,6 +3848,7 @@ components:
       - replicas
       - data_bytes
       - alarms
+      type: object
       properties:
         name:
           type: string
@@ -3461,11 +3898,11 @@ components:
         intent:
           type: string
     CoordinatorInfo:
-      type: object
       required:
       - name
       - http_address
       - leader
+      type: object
       properties:
         name:
           type: string
@@ -3545,7 +3982,6 @@ components:
         reason:
           type: string
     Keyspace:
-      type: object
       required:
       - name
       - revision
@@ -3553,6 +3989,7 @@ components:
       - quota_bytes
       - requests_per_s
       - full
+      type: object
       properties:
         name:
           type: string
@@ -3606,11 +4043,11 @@ components:
           description: The prefixes that the token may read; the empty one is for
             all keys
     KeyspaceLimits:
-      type: object
       required:
       - name
       - quota_bytes
       - requests_per_s
+      type: object
       properties:
         name:
           type: string

@@ -44,8 +44,9 @@ class RoutesHaveRulesTest {
     void theRoutesAreThoseOfTheTable() {
         Set<String> served = new TreeSet<>();
         paths().forEach(path -> served.add(KeyspacePath.plain(template(path))));
-        // Keys and locks are found by the prefix of the raw path, so their routes have no path.
+        // Keys, ttls and locks are found by the prefix of the raw path, so their routes have no path.
         served.add(HttpCall.GET_KEY.path());
+        served.add(HttpCall.RENEW_TTL.path());
         served.add(HttpCall.GET_LOCK.path());
         served.removeIf(path -> path.startsWith("/internal/"));
 
