@@ -98,6 +98,11 @@ class FinalizeTest {
                                     .is(409),
                             http.send("POST", TEAM + "/batch", "{\"items\":[" + put + "]}")
                                     .is(207),
+                            http.send("POST", TEAM + "/locks/refused", "{\"owner\":\"me\"}")
+                                    .is(409),
+                            http.send("GET", TEAM + "/locks", "").is(409),
+                            http.send("PUT", TEAM + "/kv/refused", "1", "Ashlar-Fencing", "refused=1")
+                                    .is(409),
                             http.send("POST", "/v1/ttl/session?ttl=1h", "").is(409)))
                     .allMatch(refusal -> refusal.body().contains("ashlar finalize"));
             http.send("GET", TEAM + "/kv/refused", "").is(404);
