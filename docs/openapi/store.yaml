@@ -276,8 +276,8 @@ paths:
       operationId: scan
       summary: "Keys in order, over all shards"
       description: "With Accept application/x-ndjson, all keys are streamed, one per\
-        \ line. If the client's token is revoked meanwhile, the last line has code\
-        \ and detail instead of a key, and the response is aborted."
+        \ line. If a stream fails midway, its last line has code and detail instead\
+        \ of a key, and the response is aborted."
       tags:
       - keys
       parameters:
@@ -320,6 +320,21 @@ paths:
         description: Also lists keys that a restore has closed
         schema:
           $ref: "#/components/schemas/Flag"
+      - name: snapshot
+        in: query
+        description: With false each page is read at its own instant
+        schema:
+          type: boolean
+      - name: skip
+        in: query
+        description: A stream passes over keys that it cannot return
+        schema:
+          $ref: "#/components/schemas/Flag"
+      - name: count
+        in: query
+        description: Pages have a count in place of items
+        schema:
+          $ref: "#/components/schemas/Flag"
       responses:
         "200":
           description: A page
@@ -338,6 +353,10 @@ paths:
           $ref: "#/components/responses/forbidden"
         "405":
           $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "410":
+          $ref: "#/components/responses/compacted"
         "414":
           $ref: "#/components/responses/keyTooLong"
         "429":
@@ -2206,6 +2225,21 @@ paths:
         description: Also lists keys that a restore has closed
         schema:
           $ref: "#/components/schemas/Flag"
+      - name: snapshot
+        in: query
+        description: With false each page is read at its own instant
+        schema:
+          type: boolean
+      - name: skip
+        in: query
+        description: A stream passes over keys that it cannot return
+        schema:
+          $ref: "#/components/schemas/Flag"
+      - name: count
+        in: query
+        description: Pages have a count in place of items
+        schema:
+          $ref: "#/components/schemas/Flag"
       responses:
         "200":
           description: A page
@@ -2226,6 +2260,8 @@ paths:
           $ref: "#/components/responses/notAllowed"
         "409":
           $ref: "#/components/responses/conflict"
+        "410":
+          $ref: "#/components/responses/compacted"
         "414":
           $ref: "#/components/responses/keyTooLong"
         "429":
@@ -3238,10 +3274,17 @@ components:
           - string
           - "null"
           description: For the next page; null on the last
+        count:
+          type: integer
+          format: int64
+          description: The keys up to the cursor; only with count
+        snapshot:
+          type: boolean
+          description: True when all pages so far are one snapshot; otherwise absent
         omitted:
           type: boolean
-          description: True when the page passed over keys of etcd's API that /v1/kv
-            could not have written; otherwise absent
+          description: True when the page passed over keys of etcd's API that a list
+            cannot return; otherwise absent
     Item:
       type: object
       required:

@@ -150,7 +150,7 @@ paths:
     get:
       operationId: scan
       summary: Keys in order, over all shards
-      description: "With Accept application/x-ndjson, all keys are streamed, one per line. If the client's token is revoked meanwhile, the last line has code and detail instead of a key, and the response is aborted."
+      description: "With Accept application/x-ndjson, all keys are streamed, one per line. If a stream fails midway, its last line has code and detail instead of a key, and the response is aborted."
       tags: [keys]
       parameters:
         - {name: prefix, in: query, schema: {$ref: '#/components/schemas/Bound'}}
@@ -161,6 +161,9 @@ paths:
         - {name: keys_only, in: query, schema: {$ref: '#/components/schemas/Flag'}}
         - {name: reverse, in: query, schema: {$ref: '#/components/schemas/Flag'}}
         - {name: restore, in: query, description: Also lists keys that a restore has closed, schema: {$ref: '#/components/schemas/Flag'}}
+        - {name: snapshot, in: query, description: With false each page is read at its own instant, schema: {type: boolean}}
+        - {name: skip, in: query, description: A stream passes over keys that it cannot return, schema: {$ref: '#/components/schemas/Flag'}}
+        - {name: count, in: query, description: Pages have a count in place of items, schema: {$ref: '#/components/schemas/Flag'}}
       responses:
         '200':
           description: A page
@@ -171,6 +174,8 @@ paths:
         '401': {$ref: '#/components/responses/unauthenticated'}
         '403': {$ref: '#/components/responses/forbidden'}
         '405': {$ref: '#/components/responses/notAllowed'}
+        '409': {$ref: '#/components/responses/conflict'}
+        '410': {$ref: '#/components/responses/compacted'}
         '414': {$ref: '#/components/responses/keyTooLong'}
         '429': {$ref: '#/components/responses/later'}
         '500': {$ref: '#/components/responses/internal'}
@@ -1062,7 +1067,9 @@ components:
           type: array
           items: {$ref: '#/components/schemas/Item'}
         cursor: {type: [string, 'null'], description: For the next page; null on the last}
-        omitted: {type: boolean, description: "True when the page passed over keys of etcd's API that /v1/kv could not have written; otherwise absent"}
+        count: {type: integer, format: int64, description: The keys up to the cursor; only with count}
+        snapshot: {type: boolean, description: True when all pages so far are one snapshot; otherwise absent}
+        omitted: {type: boolean, description: "True when the page passed over keys of etcd's API that a list cannot return; otherwise absent"}
     Item:
       type: object
       required: [key, revision, content_type]

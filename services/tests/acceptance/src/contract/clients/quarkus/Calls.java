@@ -61,9 +61,9 @@ public class Calls implements QuarkusApplication {
                 {"items": [{"op": "put", "key": "%sc", "text": "c"}]}""";
         keys.batch(json.readValue(batch.formatted(PREFIX), Batch.class), null);
 
-        Page first = keys.scan(PREFIX, null, null, 2, null, null, null, null);
+        Page first = keys.scan(PREFIX, null, null, 2, null, null, null, null, null, null, null);
         expect(List.of(KEY, PREFIX + "b"), names(first));
-        expect(List.of(PREFIX + "c"), names(keys.scan(PREFIX, null, null, 2, first.getCursor(), null, null, null)));
+        expect(List.of(PREFIX + "c"), names(keys.scan(PREFIX, null, null, 2, first.getCursor(), null, null, null, null, null, null)));
 
         expect(true, locks.lock(KEY, new LockRequest().owner("one"), null).getAcquired());
         expect(409, statusOf(() -> locks.lock(KEY, new LockRequest().owner("two"), null)));
@@ -72,7 +72,7 @@ public class Calls implements QuarkusApplication {
         String lease = leases.grantLease(keyspace, new LeaseRequest().ttl("1h")).getId();
         keyspaces.putInKeyspace(keyspace, KEY, value, null, null, null, null, null, lease);
         leases.renewLease(keyspace, lease);
-        expect(List.of(KEY), names(keyspaces.scanInKeyspace(keyspace, PREFIX, null, null, null, null, null, null, null)));
+        expect(List.of(KEY), names(keyspaces.scanInKeyspace(keyspace, PREFIX, null, null, null, null, null, null, null, null, null, null)));
         leases.revokeLease(keyspace, lease);
         return 0;
     }

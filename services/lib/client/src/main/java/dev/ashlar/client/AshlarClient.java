@@ -193,16 +193,16 @@ public final class AshlarClient implements AutoCloseable {
     }
 
     /**
-     * Lists entries in the order of their keys. The stream fetches one page at a time, so a long list is no snapshot.
-     * It skips values above 1 MiB, which only etcd's API can write.
+     * Lists entries in the order of their keys. The stream fetches one page at a time, and all pages are one snapshot.
+     * It throws an {@link AshlarException} with the code {@code compacted} when that snapshot is gone
+     * ({@link Scan#withoutSnapshot}), and {@code incomplete} when it would lack a key ({@link Scan#skippingUnlistable}).
      */
     public Stream<Entry> scan(Scan scan) {
         return pages(scan).stream();
     }
 
     Pages pages(Scan scan) {
-        return new Pages(
-                cursor -> JsonValue.of(succeeded(sender.send(Call.get("/v1/kv" + Paths.query(scan.query(cursor)))))));
+        return new Pages(scan, query -> JsonValue.of(succeeded(sender.send(Call.get("/v1/kv" + Paths.query(query))))));
     }
 
     /** Deletes every key that begins with a prefix, which must not be empty. */

@@ -14,8 +14,8 @@ import java.util.function.Function;
  * Merges a list with the changes of a watch that was opened before it, so that no view has half a transaction.
  *
  * <ol>
- *   <li>The pages of the list are read at different times. A second list, the <i>index</i>, has no values and usually
- *       fits one page, which is a snapshot of each shard. The first view is the state of the index. Where the list
+ *   <li>Stores of 0.7.0 read the pages of a list at different times. A second list, the <i>index</i>, has no values and
+ *       usually fits one page, which is a snapshot of each shard. The first view is the state of the index. Where the list
  *       differs from it, the watch delivers the missing change.
  *   <li>The watch begins before the index, and its earlier changes would undo parts of later transactions. So the
  *       changes of a shard are held back until the watch reaches a revision that is known to be later than the index.

@@ -3,6 +3,7 @@ package dev.ashlar.client;
 import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.Deque;
+import java.util.Map;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
@@ -10,6 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
+import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.JsonValue;
 
 /**
@@ -17,15 +19,21 @@ import dev.ashlar.client.http.JsonValue;
  * in memory.
  */
 final class Pages extends Spliterators.AbstractSpliterator<Entry> {
-    private final Function<String, JsonValue> page;
+    static final String UNLISTABLE = "a list cannot return a key whose name is not UTF-8 or has more than 1,024 bytes,"
+            + " or, until `ashlar finalize`, whose value has more than 1 MiB";
+
+    private final Scan scan;
+    private final Function<Map<String, String>, JsonValue> page;
     private final Deque<Entry> entries = new ArrayDeque<>();
     private String cursor = "";
+    private boolean isPinned;
     private boolean last;
     private boolean hasOmitted;
 
-    /** @param page fetches the page at a cursor; the empty cursor gives the first page */
-    Pages(Function<String, JsonValue> page) {
+    /** @param page fetches the page for a query */
+    Pages(Scan scan, Function<Map<String, String>, JsonValue> page) {
         super(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.DISTINCT | Spliterator.NONNULL);
+        this.scan = scan;
         this.page = page;
     }
 
@@ -41,11 +49,18 @@ final class Pages extends Spliterators.AbstractSpliterator<Entry> {
     @Override
     public boolean tryAdvance(Consumer<? super Entry> action) {
         while (entries.isEmpty() && !last) {
-            JsonValue next = page.apply(cursor);
+            JsonValue next = page.apply(scan.query(cursor, isPinned));
+            hasOmitted |= next.path("omitted").asBoolean();
+            if (hasOmitted && !scan.skips()) {
+                throw new AshlarException(
+                        "incomplete",
+                        0,
+                        "the scan would lack a key: " + UNLISTABLE + ". Scan.skippingUnlistable() lists the others.");
+            }
             for (JsonValue item : next.path("items")) {
                 entries.add(entry(item));
             }
-            hasOmitted |= next.path("omitted").asBoolean();
+            isPinned = next.path("snapshot").asBoolean();
             cursor = next.path("cursor").asText("");
             last = next.path("cursor").isNull() || cursor.isEmpty();
         }

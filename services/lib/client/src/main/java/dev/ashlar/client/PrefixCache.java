@@ -22,9 +22,9 @@ import dev.ashlar.common.Limits;
  * Entry url = config.view().get("config/db.url");
  * }</pre>
  *
- * <p>A view has each transaction either whole or not at all, but one view may follow several transactions. One
- * exception exists for a prefix whose keys do not fit a page of a list (10,000): right after a list, a view may lack a
- * key that a transaction created and another deleted during that list. Each view is a copy of the map, so a cache suits
+ * <p>A view has each transaction either whole or not at all, but one view may follow several transactions. Until
+ * {@code ashlar finalize}, one exception exists for a prefix whose keys do not fit a page of a list (10,000): right after
+ * a list, a view may lack a key that a transaction created and another deleted during that list. Each view is a copy of the map, so a cache suits
  * thousands of keys, not millions. This class is thread-safe.
  *
  * @see AshlarClient#cache(String, Consumer)
@@ -83,7 +83,7 @@ public final class PrefixCache implements AutoCloseable {
     void follow() throws InterruptedException {
         // The supervisor reports a refusal at once, and retries without end, so the watch needs no grace period.
         try (Watch watch = client.watch(prefix, "", Duration.ZERO)) {
-            Scan all = Scan.prefix(prefix).pages(Limits.SCAN_LIMIT_MAX);
+            Scan all = Scan.prefix(prefix).pages(Limits.SCAN_LIMIT_MAX).skippingUnlistable();
             List<Entry> list = client.scan(all).toList();
             Pages index = client.pages(all.withoutValues());
             Mirror mirror = new Mirror(list, index.stream().toList(), client::get);
@@ -158,9 +158,8 @@ public final class PrefixCache implements AutoCloseable {
         return new AshlarException(
                 "incomplete",
                 0,
-                "the cache of '" + prefix
-                        + "' may lack keys: lists skip a value above 1 MiB, and a name that is not UTF-8 or"
-                        + " above 1,024 bytes. The other keys are followed. Find such a key with etcdctl, and shrink or delete it.");
+                "the cache of '" + prefix + "' may lack keys: " + Pages.UNLISTABLE
+                        + ". The other keys are followed. Find such a key with etcdctl, and shrink or delete it.");
     }
 
     private static boolean hasSameValues(SortedMap<String, Entry> before, SortedMap<String, Entry> after) {

@@ -16,6 +16,7 @@ import dev.ashlar.client.error.PreconditionFailedException;
 import dev.ashlar.common.Limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -150,6 +151,37 @@ class CallsAndResultsTest {
         assertThat(store.asked).hasSize(1);
         assertThat(last().uri()).isEqualTo("/v1/kv?from=a&to=z&limit=2");
         assertThat(client.scan(scan).map(Entry::revision)).containsExactly(3L);
+    }
+
+    @Test
+    void aScanFailsAtAnOmittedKeyUnlessItSkips() {
+        String page = "{\"items\":[{\"key\":\"a\"}],\"cursor\":null,\"omitted\":true}";
+        store.answers(200, page).answers(200, page);
+
+        assertThatThrownBy(() -> client.scan(Scan.prefix("")).toList()).hasMessageStartingWith("incomplete");
+        assertThat(client.scan(Scan.prefix("").skippingUnlistable().pages(9))).hasSize(1);
+    }
+
+    @Test
+    void aScanWhoseSnapshotIsGoneFailsAndDoesNotStartAgain() {
+        store.answers(200, "{\"items\":[{\"key\":\"a\"}],\"cursor\":\"c1\",\"snapshot\":true}")
+                .answers(410, "{\"code\":\"compacted\",\"detail\":\"gone\"}");
+
+        assertThatThrownBy(() -> client.scan(Scan.prefix("")).toList()).hasMessageStartingWith("compacted");
+        assertThat(store.asked).hasSize(2);
+    }
+
+    @Test
+    void aScanWithoutSnapshotSaysSoOnlyToAStoreThatHasOne() {
+        store.answers(200, "{\"items\":[],\"cursor\":\"c1\"}")
+                .answers(200, "{\"items\":[],\"cursor\":\"c2\",\"snapshot\":true}")
+                .answers(200, "{\"items\":[],\"cursor\":null}");
+
+        assertThat(client.scan(Scan.prefix("").withoutSnapshot())).isEmpty();
+
+        assertThat(store.asked)
+                .extracting(request -> request.uri().contains("snapshot=false"))
+                .containsExactly(false, false, true);
     }
 
     @Test

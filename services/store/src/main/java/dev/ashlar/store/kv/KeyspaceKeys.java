@@ -13,7 +13,6 @@ import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.RangeKeys;
 import dev.ashlar.store.kv.row.Item;
-import dev.ashlar.store.kv.row.KeySource;
 import dev.ashlar.store.kv.row.Keys;
 import dev.ashlar.store.kv.row.StoredKey;
 import dev.ashlar.store.kv.row.TableSource;
@@ -24,7 +23,7 @@ import dev.ashlar.store.kv.scan.ScanRequest;
 /** Reads of the HTTP API in a keyspace that is not the key table. Each read has a view of its own. */
 record KeyspaceKeys(KeyspaceReader shard, KeyspaceRef keyspace) implements KeyReader {
     private interface Read<T> {
-        T from(KeySource keys, long revision) throws IOException;
+        T from(TableSource keys, long revision) throws IOException;
     }
 
     @Override
@@ -37,7 +36,7 @@ record KeyspaceKeys(KeyspaceReader shard, KeyspaceRef keyspace) implements KeyRe
 
     @Override
     public ScanPage scan(ScanRequest request, int bytesMax) throws IOException {
-        return inView((keys, revision) -> new KvScan(request, bytesMax, () -> {}).run(keys));
+        return inView((keys, revision) -> new KvScan(request, bytesMax, () -> {}).run(keys, Optional.of(keys)));
     }
 
     @Override

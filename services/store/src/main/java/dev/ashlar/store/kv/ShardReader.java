@@ -200,8 +200,11 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
     @Override
     public ScanPage scan(ScanRequest request, int bytesMax) throws IOException {
         try (StateView view = database.openView()) {
+            Table rows = rowsOf(view);
+            Optional<TableSource> table =
+                    ShardKeys.keyTable(rows).filter(row -> !row.getMigrating()).map(row -> new TableSource(rows, row));
             return new KvScan(request, bytesMax, database::checkNotClosing)
-                    .run(request.isOfRestore() ? keysOf(rowsOf(view)) : openKeysOf(view));
+                    .run(request.isOfRestore() ? keysOf(rows) : openKeysOf(view), table);
         }
     }
 

@@ -62,6 +62,7 @@ final class KvFixture implements AutoCloseable {
     final Path root;
     private final long answersMax;
     private final long windowMs;
+    private final long historyBytesMax;
     KvStateMachine shard;
     long index;
     long nowMs = START_MS;
@@ -78,7 +79,17 @@ final class KvFixture implements AutoCloseable {
         this(1000, 60_000, rules);
     }
 
+    /** A shard whose history has room for this many bytes. */
+    KvFixture(Rules rules, long historyBytesMax) throws IOException {
+        this(10_000, 60_000, rules, historyBytesMax);
+    }
+
     KvFixture(long answersMax, long windowMs, Rules rules) throws IOException {
+        this(answersMax, windowMs, rules, HISTORY_BYTES_MAX);
+    }
+
+    private KvFixture(long answersMax, long windowMs, Rules rules, long historyBytesMax) throws IOException {
+        this.historyBytesMax = historyBytesMax;
         this.rules = rules;
         this.answersMax = answersMax;
         this.windowMs = windowMs;
@@ -87,7 +98,7 @@ final class KvFixture implements AutoCloseable {
     }
 
     KvStateMachine open(String name) throws IOException {
-        History.Window history = new History.Window(5 * answersMax, HISTORY_BYTES_MAX, windowMs);
+        History.Window history = new History.Window(5 * answersMax, historyBytesMax, windowMs);
         KvStateMachine state = new KvStateMachine(
                 resources,
                 cache,

@@ -173,7 +173,11 @@ class BackupPipesTest {
                 .isEqualTo(1);
 
         assertThat(out.toString(StandardCharsets.UTF_8))
-                .isEqualTo("{\"op\":\"put\",\"key\":\"app/db\",\"text\":\"saved\",\"content_type\":\"text/plain\"}\n");
+                .isEqualTo("""
+                        {"export":"begin"}
+                        {"op":"put","key":"app/db","text":"saved","content_type":"text/plain"}
+                        {"export":"end","keys":1}
+                        """);
         assertThat(store.asked).isEmpty();
     }
 
@@ -202,9 +206,19 @@ class BackupPipesTest {
         assertThat(ashlar(Arrays.copyOf(backup, backup.length - 10), "export", "--from", "-"))
                 .isEqualTo(3);
 
-        assertThat(out.toString(StandardCharsets.UTF_8))
-                .startsWith("{\"export_failed\"")
-                .hasLineCount(1);
+        assertThat(out.toString(StandardCharsets.UTF_8)).isEmpty();
+    }
+
+    @Test
+    void aKeyThatAnExportCannotHaveFailsItUnlessSkipped() throws Exception {
+        // A SavedRow with the key 0xff and the value "v".
+        BackupItem row = BackupItem.ofKeyspace(HexFormat.of().parseHex("0a080a060a01ff2a0176"));
+        byte[] backup = backup(BackupItem.keyspace("team", 0, 0), row);
+
+        assertThat(ashlar(backup, "-k", "team", "export", "--from", "-")).isEqualTo(3);
+        assertThat(out.toString(StandardCharsets.UTF_8)).doesNotContain("end");
+        assertThat(ashlar(backup, "-k", "team", "export", "--from", "-", "--skip"))
+                .isZero();
     }
 
     @Test

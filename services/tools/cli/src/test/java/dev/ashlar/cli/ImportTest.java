@@ -49,8 +49,10 @@ class ImportTest {
         Ran exported = Ran.ashlar("export", "-e", store.url());
         assertThat(exported.out())
                 .isEqualTo(
-                        "{\"op\":\"put\",\"key\":\"a\",\"text\":\"grün\",\"content_type\":\"text/plain\"}\n"
-                                + "{\"op\":\"put\",\"key\":\"b\",\"value\":\"/w==\",\"content_type\":\"x/y\",\"ttl\":\"5000ms\"}\n");
+                        "{\"export\":\"begin\"}\n"
+                                + "{\"op\":\"put\",\"key\":\"a\",\"text\":\"grün\",\"content_type\":\"text/plain\"}\n"
+                                + "{\"op\":\"put\",\"key\":\"b\",\"value\":\"/w==\",\"content_type\":\"x/y\",\"ttl\":\"5000ms\"}\n"
+                                + "{\"export\":\"end\",\"keys\":2}\n");
 
         try (FakeStore other = new FakeStore().answers(200, TWO)) {
             Ran ran = Ran.ashlar(Map.of(), exported.out(), "import", "-", "-e", other.url());
@@ -186,7 +188,7 @@ class ImportTest {
                 "{\"items\":[{\"key\":\"a\",\"value\":\"MQ==\",\"content_type\":\"x/y\",\"lease_expires_in_ms\":9000}],"
                         + "\"cursor\":null,\"omitted\":true}");
 
-        Ran exported = Ran.ashlar("export", "-e", store.url());
+        Ran exported = Ran.ashlar("export", "--skip", "-e", store.url());
 
         assertThat(exported.out()).contains("\"ttl\":\"9000ms\"");
         assertThat(exported.err()).contains("were left out", "exported 1 key");

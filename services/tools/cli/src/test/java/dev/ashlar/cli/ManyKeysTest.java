@@ -23,7 +23,7 @@ class ManyKeysTest {
 
         assertThat(ran.out()).isEqualTo("app/a\napp/db/\napp/e\napp/f/\napp/g\n");
         assertThat(store.asked.getLast().uri())
-                .isEqualTo("/v1/kv?keys_only=true&limit=200&prefix=app%2F&from=app%2Fdb0");
+                .isEqualTo("/v1/kv?prefix=app%2F&keys_only=true&limit=200&cursor=c1&from=app%2Fdb0");
     }
 
     @Test

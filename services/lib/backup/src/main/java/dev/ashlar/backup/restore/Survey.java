@@ -331,7 +331,9 @@ final class Survey {
             if (page.path("cursor").asText().isEmpty()) {
                 return Optional.empty();
             }
-            query = first + "&cursor=" + Paths.encoded(page.path("cursor").asText());
+            // The search needs no snapshot, which a compaction could end.
+            query = first + "&cursor=" + Paths.encoded(page.path("cursor").asText())
+                    + (page.path("snapshot").asBoolean() ? "&snapshot=false" : "");
         }
     }
 

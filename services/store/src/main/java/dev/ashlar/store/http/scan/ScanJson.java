@@ -3,6 +3,7 @@ package dev.ashlar.store.http.scan;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 
@@ -13,6 +14,13 @@ import dev.ashlar.store.kv.scan.ScanPage;
 
 /** Writes the JSON responses for key listings and for the change history of keys. Has no side effects. */
 final class ScanJson {
+    /**
+     * The fields that follow the items of a page.
+     *
+     * @param count the number of keys, if the client asked for it in place of the items
+     */
+    record Ending(Optional<String> cursor, boolean isSnapshot, boolean omits, OptionalLong count) {}
+
     private ScanJson() {}
 
     /**
@@ -20,7 +28,7 @@ final class ScanJson {
      *
      * @param nowMs the current time, on the same clock as the keys' expiry times; used to compute their remaining TTLs
      */
-    static PageText page(ScanPage found, Optional<String> cursor, boolean keysOnly, long nowMs) {
+    static PageText page(ScanPage found, Ending ending, boolean keysOnly, long nowMs) {
         PageText page = new PageText();
         JsonText.appendObject(page.text(), json -> {
             json.writeArrayFieldStart("items");
@@ -28,8 +36,14 @@ final class ScanJson {
                 writeItem(json, page, item, keysOnly, nowMs);
             }
             json.writeEndArray();
-            json.writeStringField("cursor", cursor.orElse(null));
-            if (found.omits()) {
+            if (ending.count().isPresent()) {
+                json.writeNumberField("count", ending.count().getAsLong());
+            }
+            json.writeStringField("cursor", ending.cursor().orElse(null));
+            if (ending.isSnapshot()) {
+                json.writeBooleanField("snapshot", true);
+            }
+            if (ending.omits()) {
                 json.writeBooleanField("omitted", true);
             }
         });

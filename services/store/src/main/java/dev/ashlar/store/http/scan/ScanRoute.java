@@ -35,6 +35,7 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
 import dev.ashlar.store.api.AccessRoute;
+import dev.ashlar.store.api.Connections;
 import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.api.JsonText;
 import dev.ashlar.store.forward.LeaderWait;
@@ -54,7 +55,7 @@ import dev.ashlar.store.replica.Replicas;
  *
  * <ol>
  *   <li>A page is merged from all shards ({@link ShardsMerge}), and is linearizable for each shard. Items that do not
- *       fit are read again for the next page.
+ *       fit are read again for the next page. All pages are one snapshot ({@link ListSnapshot}).
  *   <li>{@code application/x-ndjson} streams all pages. The next page is read only when the client has received the
  *       previous one.
  * </ol>
@@ -69,7 +70,12 @@ public class ScanRoute {
     private static final int PAGE_COPIES = 2;
 
     private static final long RETRY_MS = 200;
+
+    /** Keys that a stream reads from the shards at a time. It ignores the client's {@code limit}. */
     private static final int NDJSON_PAGE_ITEMS = 500;
+
+    /** Pages of single shards that one request for a count reads, so that it ends before the client's timeout. */
+    private static final int COUNT_SHARD_PAGES_MAX = 32;
 
     private final Vertx vertx;
     private final ClusterMap map;
@@ -118,20 +124,25 @@ public class ScanRoute {
 
     private void scan(RoutingContext routing, KeyScope scope) {
         HttpServerRequest request = routing.request();
-        ScanRequest scan = ScanParameters.parse(request.query());
+        ScanParameters.Query query = ScanParameters.parseList(request.query());
+        ScanRequest scan = query.scan();
+        String history = map.state().clusterId() + "/" + scope.keyspace().number();
+        ListSnapshot snapshot = new ListSnapshot(query, history, scope.shards(), pages.readsRevisions());
 
         request.response().putHeader(HttpHeaders.VARY, HttpHeaders.ACCEPT);
-        boolean lines = prefersLines(routing);
+        boolean lines = !query.counts() && prefersLines(routing);
         if (lines && request.method().equals(HttpMethod.HEAD)) {
             request.response()
                     .putHeader(HttpHeaders.CONTENT_TYPE, Headers.NDJSON)
                     .end();
             return;
         }
-        Listing listing = new Listing(request, scope, vertx.getOrCreateContext());
+        Listing listing = new Listing(request, scope, snapshot, vertx.getOrCreateContext());
         if (lines) {
             request.response().setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, Headers.NDJSON);
-            listing.stream(inPages(scan));
+            listing.stream(scan.inPages(NDJSON_PAGE_ITEMS, scan.keysOnly()), query.skips());
+        } else if (query.counts()) {
+            listing.count(scan.inPages(Limits.SCAN_LIMIT_MAX, true), COUNT_SHARD_PAGES_MAX / scope.shards(), 0, false);
         } else {
             listing.page(scan);
         }
@@ -139,26 +150,11 @@ public class ScanRoute {
 
     /** Reserves enough of the memory budget for the largest page of results that this scan can return. */
     private static Future<Reservation> reservePage(HttpServerRequest request, ScanRequest scan, long pageBytesMax) {
-        long itemBytes = 2L * Limits.KEY_BYTES_MAX + (scan.keysOnly() ? 0 : Limits.VALUE_BYTES_MAX);
+        long itemBytes = 2L * Limits.KEY_BYTES_MAX + (scan.keysOnly() ? 0 : Limits.STORED_VALUE_BYTES_MAX);
         return MemoryWait.reserve(
                 ConnectionMemory.of(request).account(),
                 Resource.RESPONSE_BYTES,
                 PAGE_COPIES * Math.min(pageBytesMax, scan.limit() * itemBytes));
-    }
-
-    /**
-     * Sets the fixed number of keys that an NDJSON listing reads from the shards at a time. The client's {@code limit}
-     * is ignored: such a listing always streams the whole range.
-     */
-    private static ScanRequest inPages(ScanRequest scan) {
-        return new ScanRequest(
-                scan.prefix(),
-                scan.from(),
-                scan.to(),
-                NDJSON_PAGE_ITEMS,
-                scan.reverse(),
-                scan.keysOnly(),
-                scan.afterKey());
     }
 
     /**
@@ -197,7 +193,7 @@ public class ScanRoute {
 
     private void pageForPeer(HttpServerRequest request, int shard, KeyspaceRef keyspace, int shards) {
         ScanRequest scan = ScanParameters.parse(request.query());
-        long pageBytesMax = Math.max(ShardsMerge.shareBytes(shards), Limits.VALUE_BYTES_MAX);
+        long pageBytesMax = Math.max(ShardsMerge.shareBytes(shards), Limits.STORED_VALUE_BYTES_MAX);
         reservePage(request, scan, pageBytesMax)
                 .onSuccess(memory -> {
                     ConnectionMemory.of(request).holdUntilEnd(memory);
@@ -237,6 +233,14 @@ public class ScanRoute {
         throw new ApiException(ErrorCode.INVALID_ARGUMENT, "there is no shard '" + text + "'");
     }
 
+    private static ApiException omission() {
+        return new ApiException(
+                ErrorCode.CONFLICT,
+                "the range has a key of etcd's API that a list cannot return: its name is not UTF-8 or has more than"
+                        + " 1,024 bytes, or, until `ashlar finalize`, its value has more than 1 MiB. Add skip=true to"
+                        + " list the other keys");
+    }
+
     private static ApiException problem(Throwable failed) {
         Throwable cause =
                 failed instanceof CompletionException && failed.getCause() != null ? failed.getCause() : failed;
@@ -250,6 +254,7 @@ public class ScanRoute {
         private final HttpServerRequest request;
         private final HttpServerResponse response;
         private final KeyScope scope;
+        private final ListSnapshot snapshot;
         private final Context context;
         private final PageWriter writer;
         /** The memory reservation for the page of scan results that is being sent to the client. */
@@ -257,8 +262,9 @@ public class ScanRoute {
 
         private boolean over;
 
-        Listing(HttpServerRequest request, KeyScope scope, Context context) {
+        Listing(HttpServerRequest request, KeyScope scope, ListSnapshot snapshot, Context context) {
             this.scope = scope;
+            this.snapshot = snapshot;
             this.request = request;
             this.response = request.response();
             this.context = context;
@@ -268,31 +274,57 @@ public class ScanRoute {
         }
 
         void page(ScanRequest scan) {
-            Function<ScanPage, PageText> text = page ->
-                    ScanJson.page(page, page.cursor(scan.reverse()), scan.keysOnly(), System.currentTimeMillis());
-            merged(scan, Limits.LEADER_WAIT_MS, text, (page, body) -> {
-                response.putHeader(HttpHeaders.CONTENT_TYPE, Headers.JSON)
-                        .putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(body.length()));
-                if (request.method().equals(HttpMethod.HEAD)) {
-                    end();
+            Function<ScanPage, PageText> text = page -> ScanJson.page(
+                    page,
+                    new ScanJson.Ending(
+                            snapshot.cursor(page, scan.reverse()),
+                            snapshot.isPinned(),
+                            page.omits(),
+                            OptionalLong.empty()),
+                    scan.keysOnly(),
+                    System.currentTimeMillis());
+            merged(scan, Limits.LEADER_WAIT_MS, text, (_, body) -> send(body));
+        }
+
+        /** Counts the keys of up to {@code pagesLeft} pages, and responds with a cursor if there are more. */
+        void count(ScanRequest scan, int pagesLeft, long before, boolean omitted) {
+            merged(scan, Limits.LEADER_WAIT_MS, _ -> new PageText(), (page, _) -> {
+                long count = before + page.items().size();
+                boolean omits = omitted || page.omits();
+                if (page.more() && pagesLeft > 1) {
+                    count(scan.after(page.items().getLast().key()), pagesLeft - 1, count, omits);
                 } else {
-                    writer.write(body, this::end);
+                    ScanJson.Ending ending = new ScanJson.Ending(
+                            snapshot.cursor(page, scan.reverse()), snapshot.isPinned(), omits, OptionalLong.of(count));
+                    send(ScanJson.page(ScanPage.EMPTY, ending, true, 0));
                 }
             });
         }
 
-        void stream(ScanRequest scan) {
+        private void send(PageText body) {
+            response.putHeader(HttpHeaders.CONTENT_TYPE, Headers.JSON)
+                    .putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(body.length()));
+            if (request.method().equals(HttpMethod.HEAD)) {
+                end();
+            } else {
+                writer.write(body, this::end);
+            }
+        }
+
+        void stream(ScanRequest scan, boolean skips) {
             Function<ScanPage, PageText> text =
                     page -> ScanJson.lines(page.items(), scan.keysOnly(), System.currentTimeMillis());
             merged(scan, Limits.STREAM_LEADER_WAIT_MS, text, (page, body) -> {
                 Optional<ApiException> refused = access.refusalNow(request, scope.path(HttpCall.SCAN.path()));
                 if (refused.isPresent()) {
-                    refuse(refused.get());
+                    abort(refused.get());
+                } else if (page.omits() && !skips) {
+                    fail(omission());
                 } else if (page.items().isEmpty()) {
                     end();
                 } else {
                     Runnable next = page.more()
-                            ? () -> stream(scan.after(page.items().getLast().key()))
+                            ? () -> stream(scan.after(page.items().getLast().key()), skips)
                             : this::end;
                     writer.write(body, next);
                 }
@@ -305,13 +337,17 @@ public class ScanRoute {
         }
 
         /**
-         * Aborts a streamed listing whose bearer token is no longer authorized. Sends an error line, and closes the
-         * connection without HTTP's terminating chunk, so that the client sees that the listing is incomplete.
+         * Aborts a streamed listing. Sends an error line, and closes the connection without HTTP's terminating chunk,
+         * so that the client sees that the listing is incomplete.
          */
-        private void refuse(ApiException refused) {
+        private void abort(ApiException refused) {
+            long timer = vertx.setTimer(Limits.STALLED_CLIENT_MS, _ -> Connections.cut(request));
             response.write(JsonText.object(
                             json -> JsonText.error(json, refused.code(), String.valueOf(refused.getMessage()))))
-                    .onComplete(written -> request.connection().close());
+                    .onComplete(written -> {
+                        vertx.cancelTimer(timer);
+                        request.connection().close();
+                    });
             over();
         }
 
@@ -354,7 +390,7 @@ public class ScanRoute {
             }
             Executor onLoop = task -> context.runOnContext(now -> task.run());
             ShardsMerge.Pages each = (shard, part) -> pages.page(shard, scope.keyspace(), part, leaderWaitMs);
-            var unused = ShardsMerge.page(each, scope.shards(), scan, onLoop)
+            var unused = ShardsMerge.page(snapshot.of(each), scope.shards(), scan, onLoop)
                     .thenCompose(page -> threads.run(scope.keyspace(), () -> text.apply(page))
                             .thenAcceptAsync(
                                     body -> {
@@ -384,9 +420,7 @@ public class ScanRoute {
 
         private void fail(Throwable failed) {
             if (response.headWritten()) {
-                // Status 200 is already sent, so signal the failure by closing the connection in the middle of the
-                // chunked response.
-                request.connection().close();
+                abort(problem(failed));
             } else {
                 response.setChunked(false);
                 ProblemAnswer.send(request, problem(failed));

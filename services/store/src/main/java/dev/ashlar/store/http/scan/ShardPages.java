@@ -17,6 +17,7 @@ import io.vertx.core.http.HttpMethod;
 import dev.ashlar.access.load.MemoryWait;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.cluster.ClusterView;
+import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.api.Headers;
@@ -50,9 +51,14 @@ public class ShardPages {
 
     /**
      * Errors with which the leader refuses to list a keyspace's keys because the keyspace is being restored, requires
-     * an etcd login, or was deleted. They are passed on to the client instead of being retried.
+     * an etcd login, was deleted, or no longer has the revision. They are passed on to the client instead of being
+     * retried.
      */
-    private static final List<ErrorCode> CLOSED = List.of(ErrorCode.RESTORING, ErrorCode.FORBIDDEN, ErrorCode.CONFLICT);
+    private static final List<ErrorCode> CLOSED =
+            List.of(ErrorCode.RESTORING, ErrorCode.FORBIDDEN, ErrorCode.CONFLICT, ErrorCode.COMPACTED);
+
+    private static final List<ErrorCode> KEY_TABLE_CLOSED =
+            List.of(ErrorCode.RESTORING, ErrorCode.FORBIDDEN, ErrorCode.COMPACTED);
 
     private final Vertx vertx;
     private final ClusterMap map;
@@ -81,6 +87,11 @@ public class ShardPages {
         this.changes = changes;
         this.forwarder = forwarder;
         this.membership = membership;
+    }
+
+    /** Whether every store accepts a {@link ScanRequest#revision}, and a cursor that has revisions. */
+    boolean readsRevisions() {
+        return replicas.format() >= DataDirectory.FORMAT_5;
     }
 
     /**
@@ -195,7 +206,8 @@ public class ShardPages {
                                         item.isLeased()))
                         .toList(),
                 page.more(),
-                page.omits());
+                page.omits(),
+                page.revision());
     }
 
     private CompletableFuture<ScanPage> local(Replica replica, KeyspaceRef keyspace, ScanRequest request) {
@@ -230,7 +242,7 @@ public class ShardPages {
         if (response.status() == ErrorCode.TOO_MANY_REQUESTS.status()) {
             throw MemoryWait.refusal();
         }
-        for (ErrorCode closed : keyspace.isKeyTable() ? List.of(ErrorCode.RESTORING, ErrorCode.FORBIDDEN) : CLOSED) {
+        for (ErrorCode closed : keyspace.isKeyTable() ? KEY_TABLE_CLOSED : CLOSED) {
             if (response.status() == closed.status()
                     && response.body().toString().contains("\"code\":\"" + closed.code() + "\"")) {
                 throw new ApiException(closed, response.body().toJsonObject().getString("detail"));

@@ -28,6 +28,9 @@ public final class KvFrames {
     /** Each item ends with whether it has a lease. */
     private static final int LEASES = 4;
 
+    /** The flags are followed by the page's revision. Only a request with a revision gets such a page. */
+    private static final int REVISION = 8;
+
     /** Command that another store has sent. */
     public record Sent(
             KvCommand command,
@@ -76,7 +79,13 @@ public final class KvFrames {
         }
         ByteWriter out = new ByteWriter(bytes);
         boolean hasLeases = page.items().stream().anyMatch(Item::isLeased);
-        out.one((page.more() ? MORE : 0) | (page.omits() ? OMITS : 0) | (hasLeases ? LEASES : 0));
+        out.one((page.more() ? MORE : 0)
+                | (page.omits() ? OMITS : 0)
+                | (hasLeases ? LEASES : 0)
+                | (page.revision() != 0 ? REVISION : 0));
+        if (page.revision() != 0) {
+            out.varint(page.revision());
+        }
         out.varint(page.items().size());
         for (Item item : page.items()) {
             out.text(item.key());
@@ -97,6 +106,7 @@ public final class KvFrames {
         ByteReader in = new ByteReader(bytes, 0, bytes.length);
         int flags = in.one();
         boolean more = (flags & MORE) != 0;
+        long tableRevision = (flags & REVISION) != 0 ? in.varint() : 0;
         long count = in.varint();
         List<Item> items = new ArrayList<>();
         while (items.size() < count && !in.bad()) {
@@ -105,12 +115,12 @@ public final class KvFrames {
             long revision = in.varint();
             long createRevision = in.varint();
             long expiresAtMs = in.varint();
-            byte[] value = in.block(Limits.VALUE_BYTES_MAX);
+            byte[] value = in.block(bytes.length);
             boolean isLeased = (flags & LEASES) != 0 && in.one() == 1;
             items.add(new Item(key, value, contentType, revision, createRevision, expiresAtMs, isLeased));
         }
         return in.finished() && !(more && items.isEmpty())
-                ? Optional.of(new ScanPage(items, more, (flags & OMITS) != 0))
+                ? Optional.of(new ScanPage(items, more, (flags & OMITS) != 0, tableRevision))
                 : Optional.empty();
     }
 

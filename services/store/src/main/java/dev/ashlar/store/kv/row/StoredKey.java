@@ -31,7 +31,7 @@ public record StoredKey(
         }
     }
 
-    /** Whether {@code /v1/kv} could have written the value. Lists have no larger ones. */
+    /** Whether {@code /v1/kv} could have written the value. Stores of 0.7.0 refuse a page with a larger one. */
     public boolean fitsList() {
         return (valueBytes == UNKNOWN ? storedBytes : valueBytes) <= Limits.VALUE_BYTES_MAX;
     }

@@ -12,8 +12,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.ashlar.etcd.proto.KeyChange;
 import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.etcd.proto.KeyVersion;
+import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.etcd.proto.LeaseRow;
 import dev.ashlar.mvcc.Keyspace;
+import dev.ashlar.mvcc.PastKeys;
 import dev.ashlar.mvcc.RowKeys;
 import dev.ashlar.mvcc.Table;
 import dev.ashlar.mvcc.Versions;
@@ -87,6 +89,22 @@ public final class TableSource implements KeySource {
         }
     }
 
+    /**
+     * The revision of the table whose keys readers see; 0 during a restore, whose writes take no revisions. Readers see
+     * a large revocation as complete ({@link WithoutLease}), and no other change precedes its end.
+     */
+    public long revision() throws IOException {
+        KeyspaceCounters counters = Keyspace.counters(table, rows.keyspace());
+        return counters.getRestoring() ? 0 : counters.getRevision() + (counters.hasRevocation() ? 1 : 0);
+    }
+
+    /** The keys at a revision below {@link #revision}; empty if that revision is compacted. */
+    public Optional<KeySource> at(long revision) throws IOException {
+        return revision < Keyspace.counters(table, rows.keyspace()).getCompacted()
+                ? Optional.empty()
+                : Optional.of(new PastSource(this, new PastKeys(table, rows, revision)));
+    }
+
     /** Counts the keys in one scan. Outside a restore it reads no version. */
     public long count() throws IOException {
         boolean isRestoring = isRestoring();
@@ -138,7 +156,7 @@ public final class TableSource implements KeySource {
         return LeaseRow.parseFrom(lease.get()).getExpiresAtMs();
     }
 
-    private StoredKey stored(byte[] name, KeyVersion version) {
+    StoredKey stored(byte[] name, KeyVersion version) {
         return stored(name, version, new StoredKey.Value() {
             @Override
             public byte[] read() throws IOException {

@@ -3,6 +3,7 @@ package dev.ashlar.store.kv.scan;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 import dev.ashlar.mvcc.ParallelReads;
 import dev.ashlar.store.kv.row.Item;
@@ -10,8 +11,9 @@ import dev.ashlar.store.kv.row.KeySource;
 import dev.ashlar.store.kv.row.Keys;
 import dev.ashlar.store.kv.row.NameRange;
 import dev.ashlar.store.kv.row.StoredKey;
+import dev.ashlar.store.kv.row.TableSource;
 
-/** Scan of the items of one page. It passes over keys that {@code /v1/kv} could not have written. */
+/** Scan of the items of one page. It passes over keys that the HTTP API cannot name. */
 public final class KvScan {
     /** Check that throws when the state is about to be closed or replaced, which waits for scans to end. */
     public interface Closing {
@@ -38,12 +40,23 @@ public final class KvScan {
     /**
      * Returns the page. A key under a lease expires when its lease does.
      *
-     * @param keys those of a view, since several threads may read their values
+     * @param newest the keys of a view, since several threads may read their values
+     * @param table the same keys with their older versions; empty before they have been migrated to data format 4
      */
-    public ScanPage run(KeySource keys) throws IOException {
+    public ScanPage run(KeySource newest, Optional<TableSource> table) throws IOException {
+        long wanted = request.revision().orElse(ScanRequest.NEWEST);
+        long now = request.revision().isPresent() && table.isPresent() ? table.get().revision() : 0;
+        if (wanted == ScanRequest.NEWEST || wanted == now) {
+            return page(newest, now);
+        }
+        Optional<KeySource> past = wanted < now ? table.orElseThrow().at(wanted) : Optional.empty();
+        return page(past.orElseThrow(ScanCursor::compacted), wanted);
+    }
+
+    private ScanPage page(KeySource keys, long revision) throws IOException {
         keys.scan(range(), request.reverse(), this::take);
         List<Item> items = new ParallelReads().all(found, 1, one -> one.key().item(one.name(), keys.endMs(one.key())));
-        return new ScanPage(items, more, omits);
+        return new ScanPage(items, more, omits, revision);
     }
 
     /** All bounds as one range: the prefix, {@code from}, {@code to} and the last key of the previous page. */
@@ -62,7 +75,7 @@ public final class KvScan {
     private boolean take(StoredKey key) throws IOException {
         closing.check();
         String name = Keys.nameOf(key.name());
-        if (name.isEmpty() || !key.fitsList()) {
+        if (name.isEmpty() || (request.revision().isEmpty() && !key.fitsList())) {
             omits = true;
             return true;
         }

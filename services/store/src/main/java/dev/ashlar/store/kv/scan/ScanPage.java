@@ -11,9 +11,11 @@ import dev.ashlar.store.kv.row.Item;
  * @param items in the order of the scan
  * @param more whether the page ended at its limit of items or bytes, so that further keys may follow its last one; such
  *     a page has at least one item
- * @param omits whether the scan has passed over keys of etcd's API that {@code /v1/kv} could not have written
+ * @param omits whether the scan has passed over keys of etcd's API that the page cannot have
+ * @param revision the revision of the shard's table that was read; 0 if the request has none, if the table cannot be read
+ *     at a revision, and after a merge
  */
-public record ScanPage(List<Item> items, boolean more, boolean omits) {
+public record ScanPage(List<Item> items, boolean more, boolean omits, long revision) {
     /** Page without items, when no shard has any. */
     public static final ScanPage EMPTY = new ScanPage(List.of(), false);
 
@@ -23,12 +25,17 @@ public record ScanPage(List<Item> items, boolean more, boolean omits) {
         }
     }
 
+    /** A page without a revision. */
+    public ScanPage(List<Item> items, boolean more, boolean omits) {
+        this(items, more, omits, 0);
+    }
+
     /** A page that omits nothing. */
     public ScanPage(List<Item> items, boolean more) {
         this(items, more, false);
     }
 
-    /** Returns the cursor for the next page of a scan in this direction; empty when this page was the last. */
+    /** Returns the cursor for the next page of a scan that is no snapshot; empty when this page was the last. */
     public Optional<String> cursor(boolean reverse) {
         return more ? Optional.of(new ScanCursor(items.getLast().key(), reverse).encode()) : Optional.empty();
     }

@@ -1,6 +1,7 @@
 package dev.ashlar.store.kv.scan;
 
 import java.util.Optional;
+import java.util.OptionalLong;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
@@ -18,6 +19,8 @@ import dev.ashlar.store.kv.row.Keys;
  * @param keysOnly whether the values are left out
  * @param afterKey last key of the previous page: only keys after it, in the direction of the scan, are returned
  * @param isOfRestore whether the scan passes while a restore has closed the keys
+ * @param revision the revision of the shard's table to read, or {@link #NEWEST}. Empty asks for a page that stores of
+ *     0.7.0 can exchange: the newest keys, without their revision, and without values above 1 MiB
  */
 public record ScanRequest(
         String prefix,
@@ -27,7 +30,10 @@ public record ScanRequest(
         boolean reverse,
         boolean keysOnly,
         Optional<String> afterKey,
-        boolean isOfRestore) {
+        boolean isOfRestore,
+        OptionalLong revision) {
+    public static final long NEWEST = 0;
+
     public ScanRequest {
         if (limit < 1 || limit > Limits.SCAN_LIMIT_MAX) {
             throw new ApiException(
@@ -48,7 +54,7 @@ public record ScanRequest(
             boolean reverse,
             boolean keysOnly,
             Optional<String> afterKey) {
-        this(prefix, from, to, limit, reverse, keysOnly, afterKey, false);
+        this(prefix, from, to, limit, reverse, keysOnly, afterKey, false, OptionalLong.empty());
     }
 
     private static void bound(String name, String text) {
@@ -62,6 +68,17 @@ public record ScanRequest(
 
     /** Returns the same request for the page after a key. */
     public ScanRequest after(String key) {
-        return new ScanRequest(prefix, from, to, limit, reverse, keysOnly, Optional.of(key), isOfRestore);
+        return new ScanRequest(prefix, from, to, limit, reverse, keysOnly, Optional.of(key), isOfRestore, revision);
+    }
+
+    /** Returns the same request for a revision of one shard's table. */
+    public ScanRequest at(long tableRevision) {
+        return new ScanRequest(
+                prefix, from, to, limit, reverse, keysOnly, afterKey, isOfRestore, OptionalLong.of(tableRevision));
+    }
+
+    /** Returns the same request for pages of another size and content. */
+    public ScanRequest inPages(int items, boolean withoutValues) {
+        return new ScanRequest(prefix, from, to, items, reverse, withoutValues, afterKey, isOfRestore, revision);
     }
 }

@@ -71,10 +71,10 @@ class CheckpointConversionTest {
     @Test
     void anExportEqualsThatOfALogicalBackup() {
         for (String keyspace : List.of("default", "team")) {
-            String expected = source.ashlar("-k", keyspace, "export", "--from", logical, "spread/")
+            String expected = source.ashlar("-k", keyspace, "export", "--from", logical, "spread/", "--skip")
                     .ends(0);
 
-            Ran export = converting(source, "-k", keyspace, "export", "--from", checkpoint, "spread/");
+            Ran export = converting(source, "-k", keyspace, "export", "--from", checkpoint, "spread/", "--skip");
 
             List<String> items =
                     expected.lines().filter(line -> line.contains("value ")).toList();

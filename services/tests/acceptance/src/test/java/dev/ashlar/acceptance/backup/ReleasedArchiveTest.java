@@ -117,7 +117,7 @@ class ReleasedArchiveTest {
                 AshlarCli.run(Map.of(), export.toArray())
                         .output()
                         .lines()
-                        .filter(line -> line.startsWith("{"))
+                        .filter(line -> line.startsWith("{\"op\""))
                         .map(Http::parse)
                         .forEach(item -> found.set(item.path("key").asText(), item.path("text")));
                 assertThat(found)

@@ -106,8 +106,9 @@ class ImportCommandTest {
         team.reading("a=1\nab=2").ok("import - --format env");
         ashlar.ok("backup " + folder.resolve("backup"));
 
-        assertThat(team.ok("export a --exact --from " + folder.resolve("backup")))
-                .isEqualTo(team.ok("export").lines().findFirst().orElseThrow());
+        assertThat(team.ok("export a --exact --from " + folder.resolve("backup")).lines())
+                .hasSize(3)
+                .contains(team.ok("export").lines().toList().get(1));
     }
 
     @Test

@@ -325,7 +325,7 @@ class RecipesTest {
     }
 
     @Test
-    void aCacheIsIncompleteForAsLongAsAValueIsTooLargeForItsList() {
+    void aCacheIsIncompleteForAsLongAsANameIsTooLongForItsList() {
         Base64.Encoder base64 = Base64.getEncoder();
         new HostClient(KEYSPACE)
                 .call(
@@ -333,8 +333,8 @@ class RecipesTest {
                         "kv/put",
                         "{\"key\":\"%s\",\"value\":\"%s\"}"
                                 .formatted(
-                                        base64.encodeToString("sizes/large".getBytes(StandardCharsets.UTF_8)),
-                                        base64.encodeToString(new byte[(1 << 20) + 1])));
+                                        base64.encodeToString(("sizes/large" + "e".repeat(1_024)).getBytes(StandardCharsets.UTF_8)),
+                                        base64.encodeToString(new byte[1])));
         AshlarClient writer = client(KEYSPACE);
         writer.put("sizes/small", "");
         AshlarClient impatient =
@@ -345,7 +345,7 @@ class RecipesTest {
 
         awaitKeys(cache, "sizes/small");
         assertThat(cache.isComplete()).isFalse();
-        writer.delete("sizes/large");
+        writer.deletePrefix("sizes/large");
         cluster.await(
                 "a complete view", () -> cache.isComplete() && cache.failure().isEmpty());
     }

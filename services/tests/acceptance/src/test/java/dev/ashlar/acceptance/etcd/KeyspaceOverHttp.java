@@ -355,7 +355,7 @@ abstract class KeyspaceOverHttp {
                 .isZero();
 
         assertThat(AshlarCli.run(cluster(), "export", "-k", "imported").output())
-                .startsWith(line);
+                .startsWith("{\"export\":\"begin\"}\n" + line);
         assertThat(new KeyspaceHttp(any(), "").send("GET", "/v1/kv/imported/a", ""))
                 .startsWith("404");
         Path snapshot = Files.write(

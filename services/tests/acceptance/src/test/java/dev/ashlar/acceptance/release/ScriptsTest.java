@@ -100,7 +100,10 @@ class ScriptsTest {
                 .map(output -> output.replaceAll("\ngate +\\{.*", ""))
                 .toList();
 
-        assertThat(run(script, LocalCluster.home(), environment)).containsExactlyElementsOf(released);
+        // The changelog has this break too: an export has a first and a last line.
+        assertThat(run(script, LocalCluster.home(), environment))
+                .map(output -> output.replaceAll("\n\\{\"export\":.*", ""))
+                .containsExactlyElementsOf(released);
     }
 
     /** Returns each line with its output. */

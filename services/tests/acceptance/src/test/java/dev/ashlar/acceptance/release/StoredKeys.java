@@ -3,6 +3,8 @@ package dev.ashlar.acceptance.release;
 import java.io.ByteArrayInputStream;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -77,17 +79,17 @@ record StoredKeys(Http store, JsonNode expected) {
         checkRepeatedTransactions(base);
     }
 
+    /** Leaves out values above 1 MiB, which only data format 5 lists, and which are expected apart from the items. */
     private Map<String, JsonNode> list(String base) {
-        String lines = store.send("GET", base + "/kv", "", "Accept", "application/x-ndjson")
-                .is(200)
-                .body();
-        return Expect.by(
-                "key",
-                lines.lines()
-                        .filter(line -> !line.isBlank())
-                        .map(Http::parse)
-                        .filter(item -> item.has("key"))
-                        .toList());
+        List<JsonNode> items = new ArrayList<>();
+        String cursor = "";
+        do {
+            JsonNode page = store.get(base + "/kv?limit=1000&cursor=" + cursor);
+            page.path("items").forEach(items::add);
+            cursor = page.path("cursor").asText("");
+        } while (!cursor.isEmpty());
+        items.removeIf(item -> Base64.getDecoder().decode(item.path("value").asText()).length > 1 << 20);
+        return Expect.by("key", items);
     }
 
     private void checkTimesToLive(Map<String, JsonNode> found) {

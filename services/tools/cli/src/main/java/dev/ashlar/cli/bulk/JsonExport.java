@@ -32,6 +32,7 @@ final class JsonExport {
 
     private final Documents documents;
     private final Items items;
+    private final ExportFrame frame = new ExportFrame();
     private final Set<List<String>> consulScopes = new HashSet<>();
     /** Whether any JSON object read so far has a {@code key} field. Otherwise the input is not a key-value export. */
     private boolean recognized;
@@ -47,9 +48,9 @@ final class JsonExport {
     }
 
     /**
-     * Parses an export into {@code items}. Returns true if a closing bracket proves that the export is complete.
-     * Returns false for JSON Lines, which have no end marker, and for empty input, which may come from either an empty
-     * cluster or a failed export.
+     * Parses an export into {@code items}. Returns true if a closing bracket or a last line ({@link ExportFrame})
+     * proves that the export is complete. Returns false for other JSON Lines, and for empty input, which may come from
+     * a failed export.
      */
     static boolean read(InputStream in, Items items, boolean allowsKeysOnly) throws IOException, InterruptedException {
         Documents documents = new Documents(in);
@@ -57,6 +58,7 @@ final class JsonExport {
         for (byte[] document = documents.next(); document != null; document = documents.next()) {
             export.item(document);
         }
+        export.frame.checkEnded();
         if (items.invalid() > 0 && !export.recognized) {
             throw ImportSource.unknownFormat();
         }
@@ -64,7 +66,7 @@ final class JsonExport {
             throw new IOException("no key has a value, as in an export with --keys-only. Export again with values;"
                     + " if the values really are empty, add --allow-empty");
         }
-        return documents.form() != Documents.Form.LINES;
+        return documents.form() != Documents.Form.LINES || export.frame.hasEnded();
     }
 
     private void item(byte[] document) throws IOException, InterruptedException {
@@ -77,9 +79,14 @@ final class JsonExport {
                 throw new IOException(documents.place() + ", the last one, is not JSON (" + notJson.getMessage()
                         + "): the export may have been cut short");
             }
+            frame.take(JsonValue.NOTHING, documents.place());
             reject("", "not JSON: " + notJson.getMessage());
             return;
         }
+        if (frame.take(item, documents.place())) {
+            return;
+        }
+        // An export of 0.7.0 that fails ends with this field.
         if (item.has("export_failed")) {
             throw new IOException("the export was cut short: `ashlar export` failed before its end");
         }

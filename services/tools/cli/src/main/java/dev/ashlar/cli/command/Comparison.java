@@ -65,12 +65,16 @@ final class Comparison {
      * @param scope a prefix under which keys that exist only in the cluster are reported too; null to compare only the
      *     file's keys
      */
-    void run(ApiClient stores, String scope, Listener listener) throws InterruptedException {
+    void run(ApiClient stores, String scope, KeyPages.Allowed allowed, Listener listener) throws InterruptedException {
         if (scope == null && wanted.isEmpty()) {
             return;
         }
         String prefix = scope == null ? commonPrefix() : scope;
-        KeyPages pages = new KeyPages(stores, prefix.isEmpty() ? Map.of() : Map.of("prefix", prefix), null);
+        KeyPages pages = new KeyPages(
+                stores,
+                prefix.isEmpty() ? Map.of() : Map.of("prefix", prefix),
+                null,
+                scope == null ? new KeyPages.Allowed(true, allowed.noSnapshot()) : allowed);
         for (JsonValue items = pages.next(); items.size() > 0; items = pages.next()) {
             for (JsonValue item : items) {
                 String key = item.path("key").asText();
@@ -84,6 +88,10 @@ final class Comparison {
                     listener.accept(named ? change(cluster, input) : Change.ONLY_IN_CLUSTER, key, cluster, input);
                 }
             }
+        }
+        // An omitted name cannot be that of an input key. An omitted value can belong to one that was not found.
+        if (pages.hasOmitted() && !pages.hasSnapshots() && !wanted.isEmpty() && !allowed.omission()) {
+            throw KeyPages.omission();
         }
         wanted.forEach((key, input) -> {
             if (input != null) {

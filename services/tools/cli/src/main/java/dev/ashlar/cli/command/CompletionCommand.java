@@ -2,6 +2,7 @@ package dev.ashlar.cli.command;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -134,7 +135,8 @@ public final class CompletionCommand implements Command {
             return names;
         }
         if (kind.equals("keys")) {
-            Folders folders = new Folders(root.stores(), word);
+            Map<String, String> query = Map.of("prefix", word, "keys_only", "true");
+            Folders folders = new Folders(new KeyPages(root.stores(), query, null, new KeyPages.Allowed(true, true)), word);
             for (String name = folders.next(); name != null && names.size() < NAMES_MAX; name = folders.next()) {
                 names.add(name);
             }

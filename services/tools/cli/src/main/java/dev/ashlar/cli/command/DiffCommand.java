@@ -39,6 +39,8 @@ public final class DiffCommand implements Command {
                         "PREFIX",
                         "Compare all keys with this prefix, including those that only the cluster has. Default: the"
                                 + " keys of the input.")
+                .flag(KeyPages.SKIP, KeyPages.SKIP_HELP)
+                .flag(KeyPages.NO_SNAPSHOT, KeyPages.NO_SNAPSHOT_HELP)
                 .examples(
                         "  ashlar diff app.jsonl                        what an import would change",
                         "  ashlar diff app.jsonl app/                   what has changed below app/ since the export",
@@ -70,7 +72,7 @@ public final class DiffCommand implements Command {
             throw new CliException(
                     ExitCode.REFUSED, ImportSource.name(given) + " cannot be compared: " + FileTrouble.of(failed));
         }
-        comparison.run(root.stores(), scope, this::print);
+        comparison.run(root.stores(), scope, KeyPages.Allowed.by(given), this::print);
         table.print(root.terminal().out());
         return (differences > 0 ? ExitCode.NO : ExitCode.OK).number();
     }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 import dev.ashlar.backup.file.Checkpoint;
@@ -21,9 +20,9 @@ import dev.ashlar.cli.Command;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.FileTrouble;
 import dev.ashlar.cli.Session;
+import dev.ashlar.cli.bulk.ExportFrame;
 import dev.ashlar.cli.output.Counted;
 import dev.ashlar.cli.output.ValuePreview;
-import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.syntax.Given;
@@ -31,16 +30,18 @@ import dev.ashlar.common.syntax.Syntax;
 
 /** {@code ashlar export}: prints keys as JSON lines that a person can read and edit. */
 public final class ExportCommand implements Command {
-    private boolean started;
+    private PrintStream out;
+    private long count;
+    private long largeValues;
 
     @Override
     public Syntax syntax() {
         return new Syntax("export", "Write keys as readable text, one line of JSON each.")
                 .description(
                         "Text values are written as text, others in base64. A key with a TTL or an etcd lease has its"
-                                + " remaining time as a TTL, which starts again at the import. Keys that only etcd's API can"
-                                + " write are left out, with a warning. For a complete copy"
-                                + " with a checksum, use `ashlar backup`.")
+                                + " remaining time as a TTL, which starts again at the import. The keys are one snapshot."
+                                + " A first and a last line let `ashlar import` refuse an export that was cut. For a"
+                                + " complete copy with a checksum, use `ashlar backup`.")
                 .optional("PREFIX", "Only keys that start with it.")
                 .option(
                         "--from",
@@ -48,6 +49,8 @@ public final class ExportCommand implements Command {
                         "Read the keys from a backup, as `ashlar restore` names it; needs no cluster."
                                 + " A key with a lease gets the TTL of its lease.")
                 .flag("--exact", "With --from: only the key that is named PREFIX.")
+                .flag(KeyPages.SKIP, KeyPages.SKIP_HELP)
+                .flag(KeyPages.NO_SNAPSHOT, KeyPages.NO_SNAPSHOT_HELP)
                 .flag(StoreProgram.NATIVE, StoreProgram.NATIVE_HELP)
                 .examples(
                         "  ashlar export app/ > app.jsonl",
@@ -65,6 +68,7 @@ public final class ExportCommand implements Command {
     @Override
     public int run(Session root, Given given) throws InterruptedException {
         String prefix = given.text("PREFIX");
+        out = root.terminal().out();
         if (given.has("--from")) {
             return fromBackup(root, given, prefix == null ? "" : prefix);
         }
@@ -73,56 +77,41 @@ public final class ExportCommand implements Command {
                 throw new CliException(ExitCode.USAGE, option + " needs --from; nothing was sent");
             }
         }
-        KeyPages pages = new KeyPages(root.stores(), prefix == null ? Map.of() : Map.of("prefix", prefix), null);
-        PrintStream out = root.terminal().out();
-        long count;
-        try {
-            count = export(pages, root);
-        } catch (AshlarException failed) {
-            // Truncated JSON Lines look complete, so append an error line that makes an import reject this export.
-            if (started) {
-                out.println(JsonValue.line(Map.of("export_failed", failed.code())));
-            }
-            throw failed;
-        }
-        out.flush();
-        if (pages.hasOmitted()) {
-            root.terminal()
-                    .err()
-                    .println(
-                            "warning: keys of etcd's API were left out: their names are not UTF-8 or too long, or their"
-                                    + " values have more than 1 MiB. `ashlar backup` saves them");
-        }
-        root.terminal().err().println("exported " + count + (count == 1 ? " key" : " keys"));
-        return ExitCode.OK.number();
-    }
-
-    private long export(KeyPages pages, Session root) throws InterruptedException {
-        PrintStream out = root.terminal().out();
-        long count = 0;
+        KeyPages pages = new KeyPages(
+                root.stores(), prefix == null ? Map.of() : Map.of("prefix", prefix), null, KeyPages.Allowed.by(given));
+        int pagesRead = 0;
         for (JsonValue items = pages.next(); items.size() > 0; items = pages.next()) {
             for (JsonValue item : items) {
                 OptionalLong leftMs = KeyPages.expiresInMs(item);
-                out.println(line(
+                print(
                         item.path("key").asText(),
                         Base64.getDecoder().decode(item.path("value").asText()),
                         item.path("content_type").asText(null),
-                        leftMs.isPresent() ? Math.max(1, leftMs.getAsLong()) : 0));
-                count++;
+                        leftMs.isPresent() ? Math.max(1, leftMs.getAsLong()) : 0);
             }
-            started = true;
+            pagesRead++;
+            out.flush();
             root.terminal().endUnread();
         }
-        return count;
+        end();
+        PrintStream err = root.terminal().err();
+        if (pagesRead > 1 && !pages.hasSnapshots()) {
+            err.println("warning: the export may have half a transaction: it is a snapshot only after `ashlar finalize`");
+        }
+        if (largeValues > 0) {
+            err.println("warning: `ashlar import` refuses " + Counted.of(largeValues, "value")
+                    + " above 1 MiB, which only etcd's API can write");
+        }
+        err.println("exported " + Counted.of(count, "key")
+                + (pages.hasOmitted() ? "; keys of etcd's API that a list cannot return were left out" : ""));
+        return ExitCode.OK.number();
     }
 
     /** Exports keys from a backup. It is verified in full first, so that keys of a damaged backup are never printed. */
     private int fromBackup(Session root, Given given, String prefix) throws InterruptedException {
-        PrintStream out = root.terminal().out();
         PrintStream err = root.terminal().err();
         Optional<String> keyspace = root.namedKeyspace();
         Predicate<String> selected = given.has("--exact") ? prefix::equals : key -> key.startsWith(prefix);
-        AtomicLong count = new AtomicLong();
         try (BackupSource source =
                         BackupSource.of(given.text("--from"), Optional.of(root.keyspace()), true, root.terminal());
                 Conversion conversion = StoreProgram.conversion(root.terminal(), given)) {
@@ -135,22 +124,42 @@ public final class ExportCommand implements Command {
                             .noneMatch(saved -> saved.name().equals(keyspace.get()))) {
                 throw new CliException(ExitCode.NO, source.name() + " has no keyspace " + keyspace.get());
             }
-            long leftOut = Extract.keys(file, backup, keyspace, selected, key -> {
-                out.println(line(key.name(), key.value(), key.contentType(), key.ttlMs()));
-                count.incrementAndGet();
-            });
-            out.flush();
-            err.println("exported " + Counted.of(count.get(), "key")
-                    + (leftOut == 0
-                            ? ""
-                            : "; left out " + Counted.of(leftOut, "key")
-                                    + " of etcd's API: too large for /v1/kv, or not UTF-8"));
-            return (given.has("--exact") && count.get() == 0 ? ExitCode.NO : ExitCode.OK).number();
+            long leftOut = Extract.keys(
+                    file, backup, keyspace, selected, key -> print(key.name(), key.value(), key.contentType(), key.ttlMs()));
+            String omission = Counted.of(leftOut, "key") + " of etcd's API: too large for /v1/kv, or not UTF-8";
+            boolean isExact = given.has("--exact");
+            if (leftOut > 0 && !given.has(KeyPages.SKIP) && !(isExact && count > 0)) {
+                throw new CliException(
+                        ExitCode.REFUSED,
+                        "the export is incomplete, since it lacks " + omission + ". Add --skip to leave such keys out");
+            }
+            boolean isMissing = isExact && count == 0;
+            if (!isMissing) {
+                end();
+            }
+            err.println("exported " + Counted.of(count, "key") + (leftOut == 0 ? "" : "; left out " + omission));
+            return (isMissing ? ExitCode.NO : ExitCode.OK).number();
         } catch (IOException failed) {
-            out.println(JsonValue.line(Map.of("export_failed", "unreadable_backup")));
             throw new CliException(
                     ExitCode.REFUSED, given.text("--from") + " cannot be read: " + FileTrouble.of(failed));
         }
+    }
+
+    private void print(String key, byte[] value, String contentType, long ttlMs) {
+        if (count++ == 0) {
+            out.println(ExportFrame.FIRST_LINE);
+        }
+        largeValues += value.length > Limits.VALUE_BYTES_MAX ? 1 : 0;
+        out.println(line(key, value, contentType, ttlMs));
+    }
+
+    /** Prints the last line. An export that fails lacks it, or is empty, and an import refuses both. */
+    private void end() {
+        if (count == 0) {
+            out.println(ExportFrame.FIRST_LINE);
+        }
+        out.println(ExportFrame.lastLine(count));
+        out.flush();
     }
 
     /** Formats one key as a JSON line. {@code ttlMs} is 0 for a key that does not expire. */

@@ -1,14 +1,9 @@
 package dev.ashlar.cli.command;
 
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
-import dev.ashlar.client.http.ApiClient;
-import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
-import dev.ashlar.client.http.Paths;
 
 /**
  * Lists one level of slash-separated keys, like a directory: under {@code app/}, the key {@code app/db/url} appears as
@@ -18,21 +13,15 @@ import dev.ashlar.client.http.Paths;
 final class Folders {
     private static final int PAGE_KEYS = 200;
 
-    private final ApiClient stores;
+    private final KeyPages pages;
     private final String prefix;
-    private final Map<String, String> query = new LinkedHashMap<>();
     private Iterator<JsonValue> keys = List.<JsonValue>of().iterator();
     private String folder = "";
-    private boolean last;
 
-    Folders(ApiClient stores, String prefix) {
-        this.stores = stores;
+    /** @param pages the keys that begin with the prefix */
+    Folders(KeyPages pages, String prefix) {
+        this.pages = pages.inPagesOf(PAGE_KEYS);
         this.prefix = prefix;
-        query.put("keys_only", "true");
-        query.put("limit", Integer.toString(PAGE_KEYS));
-        if (!prefix.isEmpty()) {
-            query.put("prefix", prefix);
-        }
     }
 
     /** Returns the next key or folder, or null at the end of the listing. */
@@ -46,22 +35,14 @@ final class Folders {
                     return folder.isEmpty() ? key : folder;
                 }
             }
-            if (last) {
+            if (!folder.isEmpty()) {
+                // Skip the folder's remaining keys: '0' follows '/' in ASCII, so "db0" sorts after every key in "db/".
+                pages.skipTo(folder.substring(0, folder.length() - 1) + "0");
+            }
+            keys = pages.next().iterator();
+            if (!keys.hasNext()) {
                 return null;
             }
-            page();
         }
-    }
-
-    private void page() throws InterruptedException {
-        if (!folder.isEmpty()) {
-            // Skip the folder's remaining keys: '0' follows '/' in ASCII, so "db0" sorts after every key in "db/".
-            query.put("from", folder.substring(0, folder.length() - 1) + "0");
-            query.remove("cursor");
-        }
-        JsonValue page = JsonValue.of(stores.ask(Call.get("/v1/kv" + Paths.query(query))));
-        keys = page.path("items").iterator();
-        query.put("cursor", page.path("cursor").asText());
-        last = page.path("cursor").asText().isEmpty();
     }
 }

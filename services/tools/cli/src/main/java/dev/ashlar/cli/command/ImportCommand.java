@@ -76,7 +76,11 @@ public final class ImportCommand implements Command {
                                 + " not written.")
                 .flag("--dry-run", "List the keys that would be created, replaced and deleted; change nothing.")
                 .flag("--if-absent", "Only create keys. Existing keys are listed and kept, and the exit code is 3.")
-                .flag("--skip", "Report invalid items and import the others.")
+                .flag(
+                        KeyPages.SKIP,
+                        "Report invalid items and import the others. With --prune, every item must be valid, and keys"
+                                + " that a list cannot return are kept.")
+                .flag(KeyPages.NO_SNAPSHOT, KeyPages.NO_SNAPSHOT_HELP)
                 .flag("--check", "Only validate the input; needs no cluster.")
                 .flag(LockFence.OPTION, LockFence.HELP)
                 .examples(
@@ -100,7 +104,8 @@ public final class ImportCommand implements Command {
         prune = given.has("--prune");
         dryRun = given.has("--dry-run");
         ifAbsent = given.has("--if-absent");
-        skip = given.has("--skip");
+        // With --prune, leaving out an invalid item would delete its key.
+        skip = given.has(KeyPages.SKIP) && !prune;
         Arguments.exclude(given, "--check", "--dry-run");
         if (prune) {
             checkPruneOptions();
@@ -115,7 +120,7 @@ public final class ImportCommand implements Command {
                 return ExitCode.OK.number();
             }
             if (prune || dryRun) {
-                comparison.run(root.stores(), prune ? prefix : null, this::plan);
+                comparison.run(root.stores(), prune ? prefix : null, KeyPages.Allowed.by(given), this::plan);
             }
             return dryRun ? printPlan() : write(source, LockFence.stores(root, given, "an import"));
         } catch (IOException failed) {
@@ -137,11 +142,10 @@ public final class ImportCommand implements Command {
                     ExitCode.USAGE,
                     "--prune needs a --prefix that ends with a separator, such as app/; nothing was changed");
         }
-        if (skip || ifAbsent) {
+        if (ifAbsent) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "--prune makes the prefix equal to the input, so it excludes --skip and --if-absent; nothing was"
-                            + " changed");
+                    "--prune makes the prefix equal to the input, so it excludes --if-absent; nothing was changed");
         }
     }
 

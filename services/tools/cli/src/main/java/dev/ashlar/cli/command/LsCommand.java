@@ -42,6 +42,8 @@ public final class LsCommand implements Command {
                         "--folders",
                         "List one level below PREFIX, like a directory: deeper keys are grouped, as in app/db/.")
                 .flag("--count", "Only print the number of keys.")
+                .flag(KeyPages.SKIP, KeyPages.SKIP_HELP)
+                .flag(KeyPages.NO_SNAPSHOT, KeyPages.NO_SNAPSHOT_HELP)
                 .habit("prefix", "the prefix is an argument: `ashlar ls PREFIX`")
                 .habit("grep", "to search keys, use --contains; to search values, use --value")
                 .habit("recurse", "everything below PREFIX is listed already")
@@ -88,16 +90,16 @@ public final class LsCommand implements Command {
             throw new CliException(
                     ExitCode.USAGE, "--contains and --value cannot be combined with --folders or --limit");
         }
-        if (folders) {
-            return folders(given.text("PREFIX", ""), limit, count);
-        }
         Map<String, String> query = new LinkedHashMap<>();
         put(query, "prefix", given.text("PREFIX"));
         put(query, "from", given.text("--from"));
         put(query, "to", given.text("--to"));
         put(query, "reverse", given.has("--reverse") ? "true" : null);
-        put(query, "keys_only", (keysOnly || count) && value.isEmpty() ? "true" : null);
-        KeyPages pages = new KeyPages(root.stores(), query, limit);
+        put(query, "keys_only", (keysOnly || count || folders) && value.isEmpty() ? "true" : null);
+        KeyPages pages = new KeyPages(root.stores(), query, folders ? null : limit, KeyPages.Allowed.by(given));
+        if (folders) {
+            return folders(new Folders(pages, given.text("PREFIX", "")), limit, count);
+        }
         long found = 0;
         for (JsonValue page = pages.next(); page.size() > 0; page = pages.next()) {
             List<JsonValue> items = new ArrayList<>();
@@ -125,8 +127,7 @@ public final class LsCommand implements Command {
         return text == null ? "" : text;
     }
 
-    private int folders(String prefix, Long limit, boolean count) throws InterruptedException {
-        Folders folders = new Folders(root.stores(), prefix);
+    private int folders(Folders folders, Long limit, boolean count) throws InterruptedException {
         long found = 0;
         for (String name = folders.next(); name != null && (limit == null || found < limit); name = folders.next()) {
             found++;

@@ -1,0 +1,138 @@
+package dev.ashlar.cli;
+
+import java.util.Map;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A list or an export is whole, or its command fails. */
+class WholeListsTest {
+    private static final String A = "{\"key\":\"app/a\",\"value\":\"MQ==\",\"revision\":1}";
+    private static final String OMITS = "{\"items\":[" + A + "],\"cursor\":null,\"omitted\":true}";
+    private static final String PINNED = "{\"items\":[" + A + "],\"cursor\":\"c1\",\"snapshot\":true}";
+    private static final String LAST = "{\"items\":[" + A.replace("app/a", "app/b") + "],\"cursor\":null}";
+
+    private final FakeStore store = new FakeStore();
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    private Ran ashlar(String input, String line) {
+        return Ran.ashlar(Map.of(), input, (line + " -e " + store.url()).split(" "));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ls app/",
+                "ls app/ --keys-only",
+                "ls app/ --folders",
+                "ls app/ --count",
+                "export app/",
+                "diff - app/ --prefix app/ --format env",
+                "import - --prune --prefix app/ --format env"
+            })
+    void anOmittedKeyFailsACommandUnlessItIsSkipped(String line) {
+        store.answers(200, OMITS).answers(200, OMITS);
+
+        Ran failed = ashlar("a=1", line);
+        Ran skipped = ashlar("a=1", line + " --skip");
+
+        assertThat(failed.exit()).isEqualTo(3);
+        assertThat(failed.err()).contains("--skip");
+        assertThat(skipped.exit()).as(skipped.err()).isZero();
+        assertThat(store.asked).allMatch(request -> request.method().equals("GET"));
+    }
+
+    @Test
+    void aDiffOfTheInputsKeysFailsOnlyIfOneOfThemMayBeTheOmittedKey() {
+        store.answers(200, OMITS).answers(200, OMITS).answers(200, OMITS.replace("true", "true,\"snapshot\":true"));
+        String line = "diff - --prefix app/ --format env";
+
+        assertThat(ashlar("a=1", line).exit()).isZero();
+        assertThat(ashlar("a=1\nlarge=2", line).exit()).isEqualTo(3);
+        assertThat(ashlar("a=1\nlarge=2", line).exit()).isEqualTo(1);
+    }
+
+    @Test
+    void pruneSkipsNoInvalidItem() {
+        Ran ran = ashlar(
+                "{\"key\":\"a\",\"text\":\"1\"}\n{\"key\":\"b\",\"text\":2}\n", "import - --prune --skip --prefix app/");
+
+        assertThat(ran.err()).contains("invalid items: 1 of 2");
+        assertThat(store.asked).isEmpty();
+    }
+
+    @Test
+    void aCompactionEndsAnExportWithoutItsLastLine() {
+        store.answers(200, PINNED).refuses(410, "compacted", "gone");
+
+        Ran ran = ashlar("", "export");
+
+        assertThat(ran.exit()).isEqualTo(3);
+        assertThat(ran.err()).contains("compacted", "--no-snapshot");
+        assertThat(ran.out()).contains("app/a").doesNotContain("\"end\"");
+        assertThat(store.asked).hasSize(2);
+    }
+
+    @Test
+    void onlyAStoreThatHasSnapshotsIsAskedForNone() {
+        store.answers(200, PINNED.replace(",\"snapshot\":true", "")).answers(200, LAST);
+        store.answers(200, PINNED).answers(200, LAST);
+
+        assertThat(ashlar("", "export --no-snapshot").err()).contains("only after `ashlar finalize`");
+        assertThat(ashlar("", "export --no-snapshot").err()).isEqualTo("exported 2 keys\n");
+
+        assertThat(store.asked)
+                .extracting(request -> request.uri().contains("snapshot=false"))
+                .containsExactly(false, false, false, true);
+    }
+
+    @Test
+    void anExportThatIsCutAnywhereIsRefused() {
+        store.answers(200, PINNED).answers(200, LAST);
+        String export = ashlar("", "export").out().strip();
+
+        for (int length = 0; length < export.length(); length++) {
+            Ran ran = ashlar(export.substring(0, length), "import - --skip");
+            assertThat(ran.exit()).as(export.substring(0, length)).isEqualTo(3);
+        }
+
+        assertThat(store.asked).hasSize(2);
+        assertThat(ashlar(export, "import - --check").exit()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            key key                      | can be imported
+            begin 0                      | can be imported
+            begin key 1 begin key key 2  | can be imported
+            key begin key 1 key          | can be imported
+            begin key begin key 1        | cut short
+            key failed                   | cut short
+            key 1                        | beginning is missing
+            begin key 2                  | has 2 keys, but it has 1
+            """)
+    void theFirstAndTheLastLineMustMatch(String lines, String message) {
+        String input = String.join(
+                "\n",
+                Stream.of(lines.split(" "))
+                        .map(line -> switch (line) {
+                            case "key" -> "{\"op\":\"put\",\"key\":\"a\",\"text\":\"1\"}";
+                            case "begin" -> "{\"export\":\"begin\"}";
+                            case "failed" -> "{\"export_failed\":\"forbidden\"}";
+                            default -> "{\"export\":\"end\",\"keys\":" + line + "}";
+                        })
+                        .toList());
+
+        assertThat(ashlar(input, "import - --check").err()).contains(message);
+    }
+}
