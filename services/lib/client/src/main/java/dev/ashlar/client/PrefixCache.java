@@ -204,8 +204,8 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /**
-     * Returns whether the cache has a view, and the store's list has skipped no key for it. A list skips values above 1
-     * MiB, which only etcd's API can write. The cache then follows the other keys, and {@link #failure} has the code
+     * Returns whether the cache has a view, and the store's list has skipped no key for it. Only etcd's API writes such
+     * keys ({@link Scan#skippingUnlistable}). The cache then follows the other keys, and {@link #failure} has the code
      * {@code incomplete}. It checks again after each {@linkplain AshlarClientBuilder#timeout timeout} of the client.
      *
      * @since 0.7.0
