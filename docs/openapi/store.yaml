@@ -244,6 +244,7 @@ paths:
         example: 30s
       - $ref: "#/components/parameters/ifMatch"
       - $ref: "#/components/parameters/idempotencyKey"
+      - $ref: "#/components/parameters/replay"
       - $ref: "#/components/parameters/fencing"
       - $ref: "#/components/parameters/fencingLease"
       responses:
@@ -2337,6 +2338,7 @@ paths:
         example: 30s
       - $ref: "#/components/parameters/ifMatch"
       - $ref: "#/components/parameters/idempotencyKey"
+      - $ref: "#/components/parameters/replay"
       - $ref: "#/components/parameters/fencing"
       - $ref: "#/components/parameters/fencingLease"
       responses:
