@@ -1376,7 +1376,8 @@ paths:
         schema:
           $ref: "#/components/schemas/Flag"
         description: "For a logical restore. The body is then no checkpoint, but JSON\
-          \ with the keyspaces to close, each with name, backup, quota_bytes and requests_per_s"
+          \ with the keyspaces to close, each with name, backup, quota_bytes, requests_per_s\
+          \ and optionally retention"
       requestBody:
         content:
           application/octet-stream:
@@ -1846,8 +1847,8 @@ paths:
       tags:
       - cluster
       parameters:
-      - description: "Limit for the size of all stored changes; 0 for none, as in\
-          \ a new keyspace"
+      - description: Limit for the size of all stored changes; 0 for none. A new keyspace
+          has 128 MiB
         in: query
         name: quota_bytes
         schema:
@@ -1863,6 +1864,13 @@ paths:
           minimum: 0
           format: int32
           type: integer
+      - description: "History to keep, such as 30m or 10000rev; 0 for all; none for\
+          \ the stores' setting. A new keyspace has 1h"
+        in: query
+        name: retention
+        schema:
+          pattern: "^(0|none|[1-9][0-9]{0,8}(s|m|h|rev))$"
+          type: string
       - $ref: "#/components/parameters/keyspace"
       responses:
         "200":

@@ -88,7 +88,7 @@ def of_keyspaces(options: argparse.Namespace, folder: Path, count: int) -> list[
     with cluster.running():
         teams = [(cluster.endpoints[i % 3], f"team-{i}") for i in range(count)]
         for _, host in teams:
-            clusters.fetch(f"{cluster.urls[0]}/v1/keyspaces/{host}", "PUT")
+            clusters.fetch(f"{cluster.urls[0]}/v1/keyspaces/{host}?quota_bytes=0", "PUT")
         name = f"{count:,} keyspaces in one {'native' if options.native else 'JVM'} cluster"
         return row(name, teams, cluster.pids(), options.seconds)
 

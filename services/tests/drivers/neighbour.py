@@ -92,7 +92,7 @@ def is_undisturbed(cluster: Cluster, program: str, workload: str, seconds: int) 
         with cluster.running():
             if isinstance(cluster, Ashlar):
                 for keyspace in "quiet", "heavy":
-                    clusters.fetch(f"{cluster.urls[0]}/v1/keyspaces/{keyspace}", "PUT")
+                    clusters.fetch(f"{cluster.urls[0]}/v1/keyspaces/{keyspace}?quota_bytes=0", "PUT")
                 time.sleep(clusters.SETTLE_S)
             pids = cluster.pids()
             alone_ms = longest_alone_ms(cluster, program) if system == "Ashlar" else 0

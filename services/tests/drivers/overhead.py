@@ -125,7 +125,7 @@ def main() -> None:
             cluster.spawn(**write_access(folder, provider, tokens))
             cluster.await_start("a healthy cluster", cluster.is_healthy)
             for keyspace in ("quiet", "noisy"):
-                url = f"{cluster.urls[0]}/v1/keyspaces/{keyspace}"
+                url = f"{cluster.urls[0]}/v1/keyspaces/{keyspace}?quota_bytes=0"
                 clusters.until("a new keyspace", partial(clusters.fetch, url, "PUT", b"{}"))
 
             def load(workload: str, token: str) -> list[str]:

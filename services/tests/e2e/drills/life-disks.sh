@@ -4,8 +4,8 @@ in_production || return 0
 [ -n "$good_tag" ] || push_bad_tag
 writers_start
 before=$(store_uids)
-edit settings.yaml 's|disk-size: 1Gi|disk-size: 2Gi|'
-push "Disks of 2 GiB"
+edit settings.yaml 's|disk-size: [^ ]*|disk-size: 5Gi|'
+push "Disks of 5 GiB"
 eventually 180 "the claims have grown" claims_have_grown
 eventually 60 "Argo CD still shows the rejection" health_is Degraded
 stores_serve "$good_tag"

@@ -48,8 +48,8 @@ kubectl_as_program
 
   forward_store
   eventually 120 "the first dry run" follow_guide --dry-run
-  for missing in "has no Service" "requires tokens" "no quota" "no automatic compaction"; do said "$missing"; done
-  seen "the dry run names the missing Service, token, quota and compaction"
+  for missing in "has no Service" "requires tokens" "no quota"; do said "$missing"; done
+  seen "the dry run names the missing Service, token and quota"
 
   add_keyspace team-a 256MiB '' 1h > /dev/null
   push "A keyspace for team A"

@@ -644,7 +644,7 @@ paths:
       tags: [cluster]
       parameters:
         - {name: mark, in: query, schema: {type: string}, description: 'For the restore Job, the value of the key ashlar/restored'}
-        - {name: empty, in: query, schema: {$ref: '#/components/schemas/Flag'}, description: 'For a logical restore. The body is then no checkpoint, but JSON with the keyspaces to close, each with name, backup, quota_bytes and requests_per_s'}
+        - {name: empty, in: query, schema: {$ref: '#/components/schemas/Flag'}, description: 'For a logical restore. The body is then no checkpoint, but JSON with the keyspaces to close, each with name, backup, quota_bytes, requests_per_s and optionally retention'}
       requestBody:
         content:
           application/octet-stream: {schema: {type: string, format: binary}}

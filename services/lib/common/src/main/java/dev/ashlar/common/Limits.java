@@ -344,5 +344,11 @@ public final class Limits {
     /** File descriptors that incoming connections leave free, unless a third of the process's limit is less. */
     public static final int DESCRIPTORS_RESERVED_MAX = 8_192;
 
+    /** Quota of a new keyspace whose creation names none. */
+    public static final long KEYSPACE_QUOTA_BYTES = 128 << 20;
+
+    /** Retention of a new keyspace whose creation names none. A quota alone would stop a client that never compacts. */
+    public static final String KEYSPACE_RETENTION = "1h";
+
     private Limits() {}
 }

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
 
+import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.etcd.proto.CompactionResponse;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
@@ -129,7 +130,7 @@ public final class Keyspaces {
             throw EtcdError.TOO_MANY_USERS.exception();
         }
         if (command.hasCreation()) {
-            return new Applied(create(command.getCreation()), 0);
+            return new Applied(create(command.getCreation(), command.getFormat()), 0);
         }
         if (command.hasDeletion()) {
             return new Applied(delete(command.getDeletion().getName()), 0);
@@ -152,7 +153,7 @@ public final class Keyspaces {
                 .sum();
     }
 
-    private KeyspaceEntry create(KeyspaceCreation creation) throws IOException {
+    private KeyspaceEntry create(KeyspaceCreation creation, int format) throws IOException {
         if (!isName(creation.getName()) || creation.getQuotaBytes() < 0) {
             throw EtcdError.BAD_KEYSPACE_NAME.exception();
         }
@@ -161,6 +162,11 @@ public final class Keyspaces {
                 .setQuotaBytes(creation.getQuotaBytes())
                 .setRequestsPerS(creation.getRequestsPerS());
         int index = indexOf(creation.getName());
+        if (format >= DataDirectory.FORMAT_5) {
+            entry.setRetention(creation.getRetention());
+        } else if (index >= 0) {
+            entry.setRetention(list.getKeyspaces(index).getRetention());
+        }
         if (index >= 0) {
             entry.setNumber(list.getKeyspaces(index).getNumber());
             open.get(entry.getNumber()).limit(creation.getQuotaBytes());

@@ -105,8 +105,7 @@ public final class ShardExport {
 
     /** Whether a keyspace has nothing to save but revisions. */
     private static boolean isUnused(KvView view, KeyspaceEntry entry) throws IOException {
-        return entry.getQuotaBytes() == 0
-                && entry.getRequestsPerS() == 0
+        return !hasLimits(entry)
                 && (view.isHttpOnly(entry.getNumber())
                         || view.keyspace(entry.getNumber(), Optional.empty()).stream()
                                 .allMatch(saved -> saved.row().hasRevision()));
@@ -184,9 +183,14 @@ public final class ShardExport {
     }
 
     private static void begin(KeyspaceEntry entry, ShardSection section) throws IOException {
-        if (entry.getNumber() != Keyspaces.DEFAULT || entry.getQuotaBytes() != 0 || entry.getRequestsPerS() != 0) {
-            section.add(BackupItem.keyspace(entry.getName(), entry.getQuotaBytes(), entry.getRequestsPerS()));
+        if (entry.getNumber() != Keyspaces.DEFAULT || hasLimits(entry)) {
+            section.add(BackupItem.keyspace(
+                    entry.getName(), entry.getQuotaBytes(), entry.getRequestsPerS(), entry.getRetention()));
         }
+    }
+
+    private static boolean hasLimits(KeyspaceEntry entry) {
+        return entry.getQuotaBytes() != 0 || entry.getRequestsPerS() != 0 || !entry.getRetention().isEmpty();
     }
 
     static void checkThatNothingIsRestored(KvView view) throws IOException {

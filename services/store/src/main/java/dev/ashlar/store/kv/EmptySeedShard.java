@@ -6,6 +6,7 @@ import java.util.Optional;
 import dev.ashlar.common.backup.BackupException;
 import dev.ashlar.common.backup.BackupReader;
 import dev.ashlar.common.backup.EmptySeed;
+import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCreation;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
@@ -36,10 +37,13 @@ public final class EmptySeedShard {
     public void closeKeyspaces(EmptySeed seed) throws IOException {
         for (EmptySeed.Keyspace keyspace : seed.keyspaces()) {
             entries.apply(KeyspaceCommand.newBuilder()
+                    // Only a cluster of data format 5 can have saved a retention.
+                    .setFormat(keyspace.retention().isEmpty() ? 0 : DataDirectory.FORMAT_5)
                     .setCreation(KeyspaceCreation.newBuilder()
                             .setName(keyspace.name())
                             .setQuotaBytes(keyspace.quotaBytes())
-                            .setRequestsPerS(keyspace.requestsPerS())));
+                            .setRequestsPerS(keyspace.requestsPerS())
+                            .setRetention(keyspace.retention())));
             KeyspaceEntry created = state.reader().keyspaces().byName().get(keyspace.name());
             if (created != null) {
                 entries.apply(KeyspaceCommand.newBuilder()

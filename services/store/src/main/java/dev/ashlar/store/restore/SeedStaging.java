@@ -23,6 +23,7 @@ import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.raft.state.StateDamagedException;
 import dev.ashlar.raft.transport.SnapshotStream;
 import dev.ashlar.store.backup.OfflineStates;
+import dev.ashlar.store.config.HistoryRetention;
 import dev.ashlar.store.kv.EmptySeedShard;
 import dev.ashlar.store.kv.KvStateMachine;
 import dev.ashlar.store.kv.SeedReset;
@@ -31,7 +32,7 @@ import dev.ashlar.store.replica.Seed;
 
 /** Writes a store's {@link Seed}, from a checkpoint or empty. Blocks. */
 record SeedStaging(Seed seed, int shards, long freeBytesMin) {
-    /** 5,000 keyspaces with the longest names and limits need about 1.3 MiB. */
+    /** 5,000 keyspaces with the longest names and limits need about 1.5 MiB. */
     private static final int EMPTY_SEED_BYTES_MAX = 2 << 20;
 
     private static final int RESTORE_ID_CHARS_MAX = 100;
@@ -114,14 +115,15 @@ record SeedStaging(Seed seed, int shards, long freeBytesMin) {
                                     Objects.requireNonNull(each.getString("name")),
                                     Objects.requireNonNull(each.getString("backup")),
                                     each.getLong("quota_bytes"),
-                                    each.getInteger("requests_per_s")))
+                                    each.getInteger("requests_per_s"),
+                                    Objects.requireNonNull(each.getString("retention", ""))))
                             .toList());
         } catch (RuntimeException malformed) {
             throw new BackupException("the body must be JSON of at most " + EMPTY_SEED_BYTES_MAX
                     + " bytes, with 'keyspaces' that have 'name', 'backup', 'quota_bytes' and 'requests_per_s'");
         }
         if (seed.keyspaces().isEmpty() || !seed.keyspaces().stream().allMatch(SeedStaging::isValid)) {
-            throw new BackupException("there must be a keyspace, and each needs a valid name, no negative limit, and"
+            throw new BackupException("there must be a keyspace, and each needs a valid name, valid limits, and"
                     + " a 'backup' of 1 to " + RESTORE_ID_CHARS_MAX + " characters");
         }
         return seed;
@@ -132,7 +134,8 @@ record SeedStaging(Seed seed, int shards, long freeBytesMin) {
                 && !keyspace.restoreId().isEmpty()
                 && keyspace.restoreId().length() <= RESTORE_ID_CHARS_MAX
                 && keyspace.quotaBytes() >= 0
-                && keyspace.requestsPerS() >= 0;
+                && keyspace.requestsPerS() >= 0
+                && (keyspace.retention().isEmpty() || HistoryRetention.of(keyspace.retention()).isPresent());
     }
 
     private Optional<String> markIn(int shard, Optional<String> mark) {

@@ -64,12 +64,15 @@ class KeyspaceTest {
     }
 
     @Test
-    void aRetentionIsRefusedWithTheSettingThatHasIt() {
-        Ran ran = ashlar("keyspace", "create", "team-a", "--retention", "1h");
+    void aRetentionIsSentOnlyByCreate() {
+        store.answers(200, "{\"keyspaces\":[]}");
 
-        assertThat(ran.exit()).isEqualTo(ExitCode.USAGE.number());
-        assertThat(ran.err()).contains("RETENTION=1h", "ASHLAR_RETENTION_DIR");
-        assertThat(store.asked).isEmpty();
+        assertThat(ashlar("keyspace", "compact", "team-a", "--retention", "1h").exit()).isEqualTo(2);
+        assertThat(ashlar("keyspace", "create", "team-a", "--retention", "72h").exit()).isZero();
+
+        assertThat(store.asked)
+                .extracting(FakeStore.Asked::uri)
+                .containsExactly("/v1/keyspaces", "/v1/keyspaces/team-a?retention=72h");
     }
 
     @Test
@@ -150,9 +153,24 @@ class KeyspaceTest {
                 .matches(ran -> ran.exit() == 1 && ran.err().contains("not '2GB'"));
     }
 
+    @Test
+    void statusWarnsOfKeyspacesThatCanFillTheDisksAndItsCheckPasses() {
+        Ran unlimited = checkHealthy("""
+                {"keyspaces":[{"name":"default"},{"name":"a","retention":"0"},{"name":"b","retention":"1h"},
+                  {"name":"kubernetes","quota_bytes":268435456,"retention":"0"}]}""", "table");
+        Ran tooLarge = checkHealthy("""
+                {"keyspaces":[{"name":"a","quota_bytes":268435456},{"name":"b","quota_bytes":268435456}]}""", "table");
+
+        assertThat(List.of(unlimited, tooLarge)).extracting(Ran::exit).containsOnly(0);
+        assertThat(unlimited.out()).contains("without a quota: a (no retention), b. ").doesNotContain("need disks");
+        assertThat(tooLarge.out())
+                .contains("need disks of 1.5 GiB, and the smallest has 1.0 GiB")
+                .doesNotContain("without a quota");
+    }
+
     private static Ran checkHealthy(String keyspaces, String output) {
-        try (FakeStore healthy =
-                new FakeStore().answers(200, "{\"health\":\"ok\"}").answers(200, keyspaces)) {
+        String view = "{\"health\":\"ok\",\"stores\":[{\"name\":\"s\",\"capacity_bytes\":1073741824}]}";
+        try (FakeStore healthy = new FakeStore().answers(200, view).answers(200, keyspaces)) {
             return Ran.ashlar("status", "--check", "-o", output, "-e", healthy.url());
         }
     }

@@ -158,12 +158,13 @@ final class Planner {
                 .toList())) {
             BackupItem limits = limitsOf(each.source());
             keyspaces.add(new EmptySeed.Keyspace(
-                    each.target(), id, limits.keyspaceQuotaBytes(), Math.toIntExact(limits.keyspaceRequestsPerS())));
+                    each.target(), id, limits.keyspaceQuotaBytes(), Math.toIntExact(limits.keyspaceRequestsPerS()),
+                    limits.keyspaceRetention()));
         }
         only.map(Selection::target)
                 .filter(name -> !name.equals(DEFAULT))
                 .ifPresent(name ->
-                        keyspaces.add(new EmptySeed.Keyspace(DEFAULT, RestoreId.ofDefaultInSeed(id, name), 0, 0)));
+                        keyspaces.add(new EmptySeed.Keyspace(DEFAULT, RestoreId.ofDefaultInSeed(id, name), 0, 0, "")));
         return new EmptySeed(keyspaces);
     }
 
@@ -506,7 +507,8 @@ final class Planner {
     private void setLimits(String name, BackupItem limits) {
         if (!is(name, State.UNFINISHED)) {
             steps.add(new Step.SetLimits(
-                    name, is(name, State.MISSING), limits.keyspaceQuotaBytes(), limits.keyspaceRequestsPerS()));
+                    name, is(name, State.MISSING), limits.keyspaceQuotaBytes(), limits.keyspaceRequestsPerS(),
+                    limits.keyspaceRetention()));
         }
     }
 

@@ -20,10 +20,12 @@ import dev.ashlar.backup.file.Checkpoint;
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.Conversion;
 import dev.ashlar.backup.file.Progress;
+import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
 
 /**
@@ -268,7 +270,17 @@ public final class Restore {
     private void setLimits(Step.SetLimits step) throws InterruptedException {
         String path = "/v1/keyspaces/" + step.keyspace() + "?quota_bytes=" + step.quotaBytes() + "&requests_per_s="
                 + step.requestsPerS();
-        Answer response = stores.ask(new Call("PUT", path, Map.of(), Optional.empty()));
+        String retention = step.retention().isEmpty() ? "none" : Paths.encoded(step.retention());
+        Answer response;
+        try {
+            response = stores.ask(new Call("PUT", path + "&retention=" + retention, Map.of(), Optional.empty()));
+        } catch (AshlarException refused) {
+            // A store of 0.7.0 gives a new keyspace no retention either.
+            if (!step.retention().isEmpty() || !refused.detail().contains("parameter 'retention' is unknown")) {
+                throw refused;
+            }
+            response = stores.ask(new Call("PUT", path, Map.of(), Optional.empty()));
+        }
         numbers.put(step.keyspace(), KeyspaceRows.numberIn(JsonValue.of(response)));
     }
 

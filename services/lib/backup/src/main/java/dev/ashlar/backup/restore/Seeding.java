@@ -77,7 +77,9 @@ final class Seeding {
                         "quota_bytes",
                         each.quotaBytes(),
                         "requests_per_s",
-                        each.requestsPerS()))
+                        each.requestsPerS(),
+                        "retention",
+                        each.retention()))
                 .toList();
         String json = JsonValue.line(JsonValue.object("keyspaces", keyspaces));
         try {

@@ -17,7 +17,9 @@ public sealed interface Step {
         LEFT_OUT
     }
 
-    record SetLimits(String keyspace, boolean isNew, long quotaBytes, long requestsPerS) implements Step {}
+    /** @param retention the one to store; empty for none */
+    record SetLimits(String keyspace, boolean isNew, long quotaBytes, long requestsPerS, String retention)
+            implements Step {}
 
     record Close(String keyspace, OptionalInt number, String restoreId, boolean endsLeases) implements Step {}
 
@@ -64,7 +66,8 @@ public sealed interface Step {
             case SetLimits set ->
                 (set.isNew ? "create the keyspace " : "set the limits of the keyspace ") + set.keyspace + ": "
                         + (set.quotaBytes == 0 ? "no quota, " : "a quota of " + set.quotaBytes + " bytes, ")
-                        + (set.requestsPerS == 0 ? "the default rate" : set.requestsPerS + " requests a second");
+                        + (set.requestsPerS == 0 ? "the default rate" : set.requestsPerS + " requests a second")
+                        + (set.retention.isEmpty() ? "" : ", the retention " + set.retention);
             case Close close ->
                 "close the keyspace " + close.keyspace + " to clients"
                         + (close.endsLeases ? ", and end its leases" : "");

@@ -82,9 +82,9 @@ class RestoreTest {
         assertThat(cluster.writes)
                 .containsExactly(
                         "default: begin",
-                        "a: create quota_bytes=5&requests_per_s=6",
+                        "a: create quota_bytes=5&requests_per_s=6&retention=none",
                         "a: begin",
-                        "b: create quota_bytes=5&requests_per_s=6",
+                        "b: create quota_bytes=5&requests_per_s=6&retention=none",
                         "b: begin",
                         "revision",
                         "revision",

@@ -1,5 +1,7 @@
 package dev.ashlar.common.backup;
 
+import java.nio.charset.StandardCharsets;
+
 /**
  * A key with its value and metadata, or a part of a keyspace of etcd's API ({@link #ofKeyspace}, {@link #keyspace}).
  *
@@ -28,7 +30,12 @@ public record BackupItem(String key, byte[] value, String contentType, long revi
      * item belong to {@code default}.
      */
     public static BackupItem keyspace(String name, long quotaBytes, int requestsPerS) {
-        return new BackupItem("", new byte[0], name, quotaBytes, requestsPerS, 0);
+        return keyspace(name, quotaBytes, requestsPerS, "");
+    }
+
+    /** @param retention the one that the keyspace stores, such as {@code 1h}; empty for none */
+    public static BackupItem keyspace(String name, long quotaBytes, int requestsPerS, String retention) {
+        return new BackupItem("", retention.getBytes(StandardCharsets.UTF_8), name, quotaBytes, requestsPerS, 0);
     }
 
     /** Whether a backup can have a keyspace with this name. */
@@ -52,12 +59,16 @@ public record BackupItem(String key, byte[] value, String contentType, long revi
         return createRevision;
     }
 
+    public String keyspaceRetention() {
+        return new String(value, StandardCharsets.UTF_8);
+    }
+
     public boolean isOfKeyspace() {
         return key.isEmpty();
     }
 
     /** Size of key and value in bytes, as counted by the backup. */
     public long payloadBytes() {
-        return key.getBytes(java.nio.charset.StandardCharsets.UTF_8).length + (long) value.length;
+        return key.getBytes(StandardCharsets.UTF_8).length + (long) value.length;
     }
 }

@@ -11,8 +11,9 @@ public record EmptySeed(List<Keyspace> keyspaces) {
      * A keyspace to create and close. A limit of 0 is none.
      *
      * @param restoreId the ID with which the keyspace accepts rows
+     * @param retention the one to store; empty for none
      */
-    public record Keyspace(String name, String restoreId, long quotaBytes, int requestsPerS) {}
+    public record Keyspace(String name, String restoreId, long quotaBytes, int requestsPerS, String retention) {}
 
     /** The ID of the restore, which is that of its first keyspace. */
     public String restoreId() {

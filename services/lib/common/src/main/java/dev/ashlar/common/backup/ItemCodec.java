@@ -29,6 +29,9 @@ final class ItemCodec {
      * without the bytes of the value.
      */
     private static final int KIND_SHARED = 4;
+    /** Kind of a keyspace with a stored retention, which only data format 5 has. */
+    private static final int KIND_KEYSPACE_WITH_RETENTION = 6;
+
     /** Limit of the bytes that follow the value in a row, which are only a few numbers and short texts. */
     private static final int ROW_END_BYTES_MAX = 1 << 10;
 
@@ -38,10 +41,14 @@ final class ItemCodec {
 
     static void write(DataOutputStream out, BackupItem item) throws IOException {
         if (item.beginsKeyspace()) {
-            out.writeByte(KIND_KEYSPACE);
+            String retention = item.keyspaceRetention();
+            out.writeByte(retention.isEmpty() ? KIND_KEYSPACE : KIND_KEYSPACE_WITH_RETENTION);
             text(out, item.keyspaceName());
             out.writeLong(item.keyspaceQuotaBytes());
             out.writeInt((int) item.keyspaceRequestsPerS());
+            if (!retention.isEmpty()) {
+                text(out, retention);
+            }
             return;
         }
         if (item.isOfKeyspace()) {
@@ -94,8 +101,9 @@ final class ItemCodec {
                 switch (kind) {
                     case KIND_ITEM -> items.add(readKey(in, frame));
                     case KIND_OF_KEYSPACE -> items.add(BackupItem.ofKeyspace(bytes(in, in.getInt())));
-                    case KIND_KEYSPACE -> items.add(readKeyspace(in, frame));
                     case KIND_EXPIRING_ROW -> items.add(readExpiringRow(in, frame));
+                    case KIND_KEYSPACE -> items.add(readKeyspace(in, frame, false));
+                    case KIND_KEYSPACE_WITH_RETENTION -> items.add(readKeyspace(in, frame, true));
                     case KIND_SHARED -> {
                         BackupItem key = readKey(in, frame);
                         items.add(key);
@@ -131,14 +139,14 @@ final class ItemCodec {
         return new BackupItem(key, bytes(in, length), contentType, revision, createRevision, ttlMs);
     }
 
-    private static BackupItem readKeyspace(ByteBuffer in, Frame frame) throws BackupException {
+    private static BackupItem readKeyspace(ByteBuffer in, Frame frame, boolean hasRetention) throws BackupException {
         String name = text(in);
         long quotaBytes = in.getLong();
         int requestsPerS = in.getInt();
         if (!BackupItem.isKeyspaceName(name) || quotaBytes < 0 || requestsPerS < 0) {
             throw frame.malformed();
         }
-        return BackupItem.keyspace(name, quotaBytes, requestsPerS);
+        return BackupItem.keyspace(name, quotaBytes, requestsPerS, hasRetention ? text(in) : "");
     }
 
     private static byte[] readRowAround(byte[] value, ByteBuffer in) {

@@ -3,6 +3,7 @@ package dev.ashlar.store.etcd.adapter;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -37,6 +38,7 @@ import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.etcd.local.Asker;
 import dev.ashlar.store.etcd.local.LocalAdministration;
 import dev.ashlar.store.etcd.local.LocalExecutor;
+import dev.ashlar.store.etcd.local.RequestedLimits;
 import dev.ashlar.store.etcd.local.ThisStore;
 import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.forward.LeaderClient;
@@ -95,7 +97,7 @@ public class LeaderCalls {
         return sendOwn(EtcdRoute.APPLY, NONE, command, leading -> administration.apply(leading, command));
     }
 
-    /** Creates a keyspace or changes its limits, which may be {@link LocalAdministration#UNCHANGED}. Returns its entry. */
+    /** Creates a keyspace or changes its limits, which may be {@link RequestedLimits incomplete}. Returns its entry. */
     public Future<KeyspaceEntry> setLimits(KeyspaceCreation limits) {
         KeyspaceCommand command =
                 KeyspaceCommand.newBuilder().setCreation(limits).build();
@@ -112,8 +114,12 @@ public class LeaderCalls {
                     .filter(keyspace -> keyspace.getName().equals(limits.getName()))
                     .findFirst()
                     .orElse(KeyspaceState.getDefaultInstance());
+            KeyspaceEntry present = KeyspaceEntry.newBuilder()
+                    .setQuotaBytes(now.getQuotaBytes())
+                    .setRequestsPerS(now.getRequestsPerS())
+                    .build();
             return apply(KeyspaceCommand.newBuilder()
-                    .setCreation(LocalAdministration.completed(limits, now.getQuotaBytes(), now.getRequestsPerS()))
+                    .setCreation(RequestedLimits.completed(limits, present))
                     .build());
         });
     }

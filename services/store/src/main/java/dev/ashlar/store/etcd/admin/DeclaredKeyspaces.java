@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -27,6 +28,7 @@ import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.etcd.adapter.EtcdBackends;
 import dev.ashlar.store.etcd.adapter.LeaderCalls;
 import dev.ashlar.store.etcd.local.LocalExecutor;
+import dev.ashlar.store.etcd.local.RequestedLimits;
 import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
@@ -195,6 +197,8 @@ public class DeclaredKeyspaces {
                 .setName(name)
                 .setQuotaBytes(limits.quotaBytes())
                 .setRequestsPerS(limits.requestsPerS())
+                // The files have the whole declaration, so a declared keyspace gets no default retention.
+                .setRetention(existing == null ? RequestedLimits.NO_RETENTION : "")
                 .build();
         return leader.apply(KeyspaceCommand.newBuilder().setCreation(creation).build())
                 .onSuccess(created -> {

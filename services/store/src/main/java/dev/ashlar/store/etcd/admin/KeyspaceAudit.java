@@ -1,7 +1,10 @@
 package dev.ashlar.store.etcd.admin;
 
+import static dev.ashlar.access.audit.LogLine.escape;
+
 import java.util.List;
 import java.util.Optional;
+
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -36,9 +39,7 @@ import dev.ashlar.store.audit.AuditLog;
 import dev.ashlar.store.audit.Change;
 import dev.ashlar.store.audit.EtcdChanges;
 import dev.ashlar.store.audit.KeySpan;
-import dev.ashlar.store.etcd.local.LocalAdministration;
-
-import static dev.ashlar.access.audit.LogLine.escape;
+import dev.ashlar.store.etcd.local.RequestedLimits;
 
 /**
  * Translates calls for keyspaces into the {@link AuditLog}: changes of keyspaces, users and roles, and range deletions, also
@@ -78,11 +79,12 @@ public class KeyspaceAudit {
 
     static String words(KeyspaceCreation creation) {
         return "create or update keyspace " + creation.getName() + " with quota_bytes "
-                + words(creation.getQuotaBytes()) + " and requests_per_s " + words(creation.getRequestsPerS());
+                + words(creation.getQuotaBytes()) + " and requests_per_s " + words(creation.getRequestsPerS())
+                + (RequestedLimits.storesRetention(creation) ? " and retention " + creation.getRetention() : "");
     }
 
     private static String words(long limit) {
-        return limit == LocalAdministration.UNCHANGED ? "unchanged" : Long.toString(limit);
+        return limit == RequestedLimits.UNNAMED ? "unchanged" : Long.toString(limit);
     }
 
     /** Records an administrative call of the HTTP API when it ends. */

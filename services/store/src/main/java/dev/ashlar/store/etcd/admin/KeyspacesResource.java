@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.DELETE;
@@ -36,6 +37,9 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import dev.ashlar.access.audit.LogLine;
 import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.access.filter.Permission;
+import dev.ashlar.common.disk.DataDirectory;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCreation;
@@ -45,11 +49,13 @@ import dev.ashlar.etcd.proto.KeyspaceReport;
 import dev.ashlar.etcd.proto.KeyspaceState;
 import dev.ashlar.store.api.AccessRoute;
 import dev.ashlar.store.api.Resources;
+import dev.ashlar.store.api.StoreStart;
+import dev.ashlar.store.config.HistoryRetention;
 import dev.ashlar.store.etcd.adapter.EtcdBackends;
 import dev.ashlar.store.etcd.adapter.LeaderCalls;
 import dev.ashlar.store.etcd.adapter.Problems;
 import dev.ashlar.store.etcd.local.DeclaredRetention;
-import dev.ashlar.store.etcd.local.LocalAdministration;
+import dev.ashlar.store.etcd.local.RequestedLimits;
 
 /** {@code /v1/keyspaces}: lists the keyspaces, creates, compacts and deletes them, and sets their limits. Every request may be sent twice. */
 @Path("/v1/keyspaces")
@@ -127,6 +133,7 @@ public class KeyspacesResource {
     private final KeyspaceAudit audit;
     private final DeclaredKeyspaces declared;
     private final DeclaredRetention retention;
+    private final StoreStart start;
 
     @Inject
     KeyspacesResource(
@@ -135,7 +142,9 @@ public class KeyspacesResource {
             AccessRoute access,
             KeyspaceAudit audit,
             DeclaredKeyspaces declared,
-            DeclaredRetention retention) {
+            DeclaredRetention retention,
+            StoreStart start) {
+        this.start = start;
         this.leader = leader;
         this.backends = backends;
         this.access = access;
@@ -198,7 +207,7 @@ public class KeyspacesResource {
     @Parameter(
             name = "quota_bytes",
             in = ParameterIn.QUERY,
-            description = "Limit for the size of all stored changes; 0 for none, as in a new keyspace",
+            description = "Limit for the size of all stored changes; 0 for none. A new keyspace has 128 MiB",
             schema = @Schema(type = SchemaType.INTEGER, format = "int64", minimum = "0"))
     @Parameter(
             name = "requests_per_s",
@@ -210,23 +219,42 @@ public class KeyspacesResource {
                             format = "int32",
                             minimum = "0",
                             maximum = "" + REQUESTS_PER_S_MAX))
+    @Parameter(
+            name = "retention",
+            in = ParameterIn.QUERY,
+            description = "History to keep, such as 30m or 10000rev; 0 for all; none for the stores' setting. A new keyspace has 1h",
+            schema = @Schema(type = SchemaType.STRING, pattern = "^(0|none|[1-9][0-9]{0,8}(s|m|h|rev))$"))
     @APIResponse(responseCode = "200", description = "The keyspace exists with these limits")
     @APIResponse(responseCode = "504", ref = "unknown")
     public CompletionStage<KeyspaceLimits> put(
             @Parameter(ref = "keyspace") @PathParam("name") String name, @Context HttpServerRequest request) {
-        QueryString query = QueryString.parse(request.query(), Set.of("quota_bytes", "requests_per_s"));
-        long quotaBytes = query.number("quota_bytes", 0, Long.MAX_VALUE, LocalAdministration.UNCHANGED);
-        int requestsPerS = query.number("requests_per_s", 0, REQUESTS_PER_S_MAX, LocalAdministration.UNCHANGED);
+        QueryString query = QueryString.parse(request.query(), Set.of("quota_bytes", "requests_per_s", "retention"));
+        long quotaBytes = query.number("quota_bytes", 0, Long.MAX_VALUE, RequestedLimits.UNNAMED);
+        int requestsPerS = query.number("requests_per_s", 0, REQUESTS_PER_S_MAX, RequestedLimits.UNNAMED);
         backends.checkName(name);
         KeyspaceCreation creation = KeyspaceCreation.newBuilder()
                 .setName(name)
                 .setQuotaBytes(quotaBytes)
                 .setRequestsPerS(requestsPerS)
+                .setRetention(query.get("retention").map(this::checkedRetention).orElse(""))
                 .build();
         Future<KeyspaceEntry> applied = leader.setLimits(creation);
         return response(audit.event("keyspace_set", audit.actor(request), KeyspaceAudit.words(creation), applied)
                 .map(entry ->
                         new KeyspaceLimits(name, entry.getQuotaBytes(), entry.getRequestsPerS(), entry.getNumber())));
+    }
+
+    private String checkedRetention(String text) {
+        if (text.equals(RequestedLimits.NO_RETENTION)) {
+            return text;
+        }
+        if (HistoryRetention.of(text).isEmpty()) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "parameter 'retention' must be " + HistoryRetention.FORMS + ". Nothing was changed");
+        }
+        start.requireFormat(DataDirectory.FORMAT_5, "a stored retention");
+        return text;
     }
 
     @DELETE

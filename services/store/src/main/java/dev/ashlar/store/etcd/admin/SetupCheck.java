@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.List;
+
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -13,12 +14,19 @@ import io.vertx.core.Vertx;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.token.Token;
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.disk.FreeSpace;
+import dev.ashlar.etcd.proto.KeyspaceEntry;
+import dev.ashlar.etcd.proto.KeyspaceReport;
 import dev.ashlar.etcd.proto.KeyspaceSetup;
+import dev.ashlar.etcd.proto.KeyspaceState;
 import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.config.HistoryRetention;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.etcd.adapter.EtcdBackends;
+import dev.ashlar.store.etcd.adapter.LeaderCalls;
 import dev.ashlar.store.etcd.local.DeclaredRetention;
 import dev.ashlar.store.etcd.local.HostNames;
 import dev.ashlar.store.etcd.local.ThisStore;
@@ -37,6 +45,8 @@ class SetupCheck {
     private final ClusterMap map;
     private final DeclaredRetention retention;
     private final EtcdBackends backends;
+    private final LeaderCalls leader;
+    private final StoreStart start;
 
     @Inject
     SetupCheck(
@@ -46,7 +56,11 @@ class SetupCheck {
             ThisStore store,
             ClusterMap map,
             DeclaredRetention retention,
-            EtcdBackends backends) {
+            EtcdBackends backends,
+            LeaderCalls leader,
+            StoreStart start) {
+        this.leader = leader;
+        this.start = start;
         this.backends = backends;
         this.vertx = vertx;
         this.config = config;
@@ -57,10 +71,26 @@ class SetupCheck {
     }
 
     Future<KeyspaceSetup> of(String keyspace) {
-        return backends.hasTeams().compose(hasTeams -> vertx.executeBlocking(() -> collect(keyspace, hasTeams), false));
+        return backends.hasTeams().compose(hasTeams -> leader.report()
+                .compose(all -> vertx.executeBlocking(
+                        () -> collect(keyspace, hasTeams, isCompacted(keyspace, all)), false)));
     }
 
-    private KeyspaceSetup collect(String keyspace, boolean hasTeams) throws IOException {
+    /** Whether the keyspace has a retention, or would get one at its creation. */
+    private boolean isCompacted(String keyspace, KeyspaceReport all) {
+        KeyspaceEntry missing = KeyspaceEntry.newBuilder()
+                .setName(keyspace)
+                .setRetention(start.hasFormat(DataDirectory.FORMAT_5) ? Limits.KEYSPACE_RETENTION : "")
+                .build();
+        return !all.getKeyspacesList().stream()
+                .filter(state -> state.getName().equals(keyspace))
+                .map(KeyspaceState::getRetention)
+                .findFirst()
+                .orElseGet(() -> retention.of(missing).text())
+                .equals(HistoryRetention.ALL.text());
+    }
+
+    private KeyspaceSetup collect(String keyspace, boolean hasTeams, boolean isCompacted) throws IOException {
         List<Token> tokens = access.clientTokens().stream()
                 .filter(token -> !token.isAdmin() && !token.name().equals(JOB_TOKEN))
                 .filter(token -> !token.in(keyspace).grants().isEmpty())
@@ -81,8 +111,7 @@ class SetupCheck {
                 .setNeedsToken(access.isOn())
                 .setTokenExists(!tokens.isEmpty())
                 .setSpareBytes(Math.max(0, FreeSpace.of(Path.of(config.dataDir())) - config.minFreeBytes()))
-                .setCompacted((isDefault && map.shards() == 1)
-                        || !retention.of(keyspace).equals(HistoryRetention.ALL))
+                .setCompacted((isDefault && map.shards() == 1) || isCompacted)
                 .build();
     }
 

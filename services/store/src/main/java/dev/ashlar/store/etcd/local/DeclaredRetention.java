@@ -9,11 +9,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
 import org.jboss.logging.Logger;
 
+import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.config.ConfigMapFiles;
@@ -21,19 +23,19 @@ import dev.ashlar.store.config.HistoryRetention;
 import dev.ashlar.store.config.StoreConfig;
 
 /**
- * The configured retention of each keyspace: its file in a directory, or else the store-wide setting. A compaction cannot be
- * undone, so a keyspace keeps all history while its retention is unknown or invalid. Thread-safe.
+ * The retention of each keyspace: its file in a directory, or else the one that it stores, or else the store-wide setting.
+ * A compaction cannot be undone, so a keyspace keeps all history while its retention is unknown or invalid. Thread-safe.
  */
 @Singleton
 public class DeclaredRetention {
     private static final Logger LOG = Logger.getLogger(DeclaredRetention.class);
 
-    private record Loaded(
-            HistoryRetention fallback, Map<String, HistoryRetention> byName, Map<String, String> problems) {}
+    /** @param areFilesKnown false until the directory has been read, and while it cannot be read */
+    private record Loaded(boolean areFilesKnown, Map<String, HistoryRetention> byName, Map<String, String> problems) {}
 
     private final String storeWide;
     private final Optional<Path> directory;
-    private volatile Loaded loaded = new Loaded(HistoryRetention.ALL, Map.of(), Map.of());
+    private volatile Loaded loaded = new Loaded(false, Map.of(), Map.of());
 
     @Inject
     DeclaredRetention(StoreConfig config) {
@@ -45,9 +47,18 @@ public class DeclaredRetention {
         this.directory = directory;
     }
 
-    public HistoryRetention of(String keyspace) {
+    public HistoryRetention of(KeyspaceEntry keyspace) {
         Loaded now = loaded;
-        return now.byName().getOrDefault(keyspace, now.fallback());
+        if (!now.areFilesKnown()) {
+            return HistoryRetention.ALL;
+        }
+        String otherwise = keyspace.getRetention().isEmpty() ? storeWide : keyspace.getRetention();
+        return now.byName().getOrDefault(keyspace.getName(), HistoryRetention.of(otherwise).orElse(HistoryRetention.ALL));
+    }
+
+    /** Whether the store-wide setting compacts the keyspaces that have no retention of their own. */
+    boolean isStoreWide() {
+        return !storeWide.equals(HistoryRetention.ALL.text());
     }
 
     /** Declarations that are invalid, with the reason, by keyspace name. The directory itself has the empty name. */
@@ -62,7 +73,7 @@ public class DeclaredRetention {
             next = parse(directory.isEmpty() ? Map.of() : read(directory.get()));
         } catch (IOException | UncheckedIOException unreadable) {
             next = new Loaded(
-                    HistoryRetention.ALL,
+                    false,
                     Map.of(),
                     Map.of(
                             "",
@@ -81,7 +92,7 @@ public class DeclaredRetention {
         return ConfigMapFiles.read(directory);
     }
 
-    private Loaded parse(Map<String, String> files) {
+    private static Loaded parse(Map<String, String> files) {
         Map<String, HistoryRetention> byName = new HashMap<>();
         Map<String, String> problems = new TreeMap<>();
         files.forEach((name, text) -> {
@@ -99,6 +110,6 @@ public class DeclaredRetention {
                                 + EtcdException.quoted(text) + "; the keyspace keeps all history until then");
             }
         });
-        return new Loaded(HistoryRetention.of(storeWide).orElseThrow(), byName, problems);
+        return new Loaded(true, byName, problems);
     }
 }

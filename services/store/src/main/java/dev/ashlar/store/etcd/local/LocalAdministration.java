@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -11,6 +12,7 @@ import com.google.protobuf.ByteString;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 
+import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.etcd.load.EtcdLoad;
 import dev.ashlar.etcd.proto.CopyStep;
 import dev.ashlar.etcd.proto.KeyCount;
@@ -33,9 +35,6 @@ public class LocalAdministration {
     private static final String KEY_TABLE_RETENTION = "1h";
     /** A page of a count holds a read thread for a fraction of a second. */
     private static final int COUNTED_KEYS_MAX = 100_000;
-
-    /** In a request for the leader, in place of a limit that stays as it is. The log never has this value. */
-    public static final int UNCHANGED = -1;
 
     /** The end of the last creation or deletion of each keyspace that has one in progress. */
     private final Map<String, CompletableFuture<Void>> lastChanges = new ConcurrentHashMap<>();
@@ -78,27 +77,24 @@ public class LocalAdministration {
                 .compose(leads -> {
                     KeyspaceCommand.Builder complete = command.toBuilder();
                     if (command.hasCreation()) {
-                        KeyspaceEntry now = replica.kv()
-                                .keyspaces()
-                                .byName()
-                                .getOrDefault(command.getCreation().getName(), KeyspaceEntry.getDefaultInstance());
-                        complete.setCreation(
-                                completed(command.getCreation(), now.getQuotaBytes(), now.getRequestsPerS()));
+                        complete.setCreation(completed(replica, command.getCreation()));
                     }
                     return writes.submit(replica, complete);
                 })
                 .map(applied -> applied.answer().toByteString());
     }
 
-    /** Replaces each {@link #UNCHANGED} by the present limit. */
-    public static KeyspaceCreation completed(KeyspaceCreation creation, long quotaBytes, int requestsPerS) {
-        return creation.toBuilder()
-                .setQuotaBytes(creation.getQuotaBytes() == UNCHANGED ? quotaBytes : creation.getQuotaBytes())
-                .setRequestsPerS(creation.getRequestsPerS() == UNCHANGED ? requestsPerS : creation.getRequestsPerS())
-                .build();
+    private KeyspaceCreation completed(Replica replica, KeyspaceCreation request) {
+        int format = store.format();
+        if (format < DataDirectory.FORMAT_5 && RequestedLimits.storesRetention(request)) {
+            // The store that received the request has heard of the finalize first. The client retries.
+            throw EtcdError.TOO_MANY_REQUESTS.exception();
+        }
+        KeyspaceEntry ofNew = RequestedLimits.ofNewKeyspace(format, retention.isStoreWide());
+        return RequestedLimits.completed(request, replica.kv().keyspaces().byName().getOrDefault(request.getName(), ofNew));
     }
 
-    /** Runs the changes of one keyspace one after the other. A log entry sets both limits, so it could undo its predecessor. */
+    /** Runs the changes of one keyspace one after the other. A log entry sets all limits, so it could undo its predecessor. */
     private Future<ByteString> inTurn(String name, Supplier<Future<ByteString>> change) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         CompletableFuture<Void> earlier = lastChanges.put(name, ended);
@@ -154,7 +150,7 @@ public class LocalAdministration {
                                 .setRetention(
                                         seen.isJoined()
                                                 ? KEY_TABLE_RETENTION
-                                                : retention.of(entry.getName()).text())
+                                                : retention.of(entry).text())
                                 .setApplyNanos(keyspaces.applyTimes().recentNanos(entry.getNumber()))
                                 .setCleaning(seen.isCleaning())
                                 .setRevision(seen.revision())

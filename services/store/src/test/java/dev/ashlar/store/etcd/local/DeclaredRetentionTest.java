@@ -1,5 +1,7 @@
 package dev.ashlar.store.etcd.local;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,9 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.store.config.HistoryRetention;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 class DeclaredRetentionTest {
     @TempDir
@@ -31,10 +32,26 @@ class DeclaredRetentionTest {
 
         DeclaredRetention retention = load(directory);
 
-        assertThat(retention.of("a").revisions()).isEqualTo(500);
-        assertThat(retention.of("b")).isEqualTo(HistoryRetention.ALL);
-        assertThat(retention.of("c").ageMs()).isEqualTo(3_600_000);
+        assertThat(retention.of(keyspace("a", "")).revisions()).isEqualTo(500);
+        assertThat(retention.of(keyspace("b", ""))).isEqualTo(HistoryRetention.ALL);
+        assertThat(retention.of(keyspace("c", "")).ageMs()).isEqualTo(3_600_000);
         assertThat(retention.problems()).isEmpty();
+    }
+
+    @Test
+    void aStoredRetentionOverridesTheSettingButNoFile() throws IOException {
+        Files.writeString(directory.resolve("a"), "500rev");
+
+        DeclaredRetention retention = load(directory);
+
+        assertThat(retention.of(keyspace("a", "72h")).text()).isEqualTo("500rev");
+        assertThat(retention.of(keyspace("b", "72h")).text()).isEqualTo("72h");
+        assertThat(retention.of(keyspace("b", "0"))).isEqualTo(HistoryRetention.ALL);
+        assertThat(load(directory.resolve("missing")).of(keyspace("b", "72h"))).isEqualTo(HistoryRetention.ALL);
+    }
+
+    private static KeyspaceEntry keyspace(String name, String stored) {
+        return KeyspaceEntry.newBuilder().setName(name).setRetention(stored).build();
     }
 
     @ParameterizedTest
@@ -44,7 +61,7 @@ class DeclaredRetentionTest {
 
         DeclaredRetention retention = load(directory);
 
-        assertThat(retention.of("a")).isEqualTo(HistoryRetention.ALL);
+        assertThat(retention.of(keyspace("a", ""))).isEqualTo(HistoryRetention.ALL);
         assertThat(retention.problems()).containsOnlyKeys("a");
     }
 
@@ -52,7 +69,7 @@ class DeclaredRetentionTest {
     void aMissingDirectoryKeepsAllHistory() {
         DeclaredRetention retention = load(directory.resolve("missing"));
 
-        assertThat(retention.of("a")).isEqualTo(HistoryRetention.ALL);
+        assertThat(retention.of(keyspace("a", ""))).isEqualTo(HistoryRetention.ALL);
         assertThat(retention.problems()).containsOnlyKeys("");
     }
 }

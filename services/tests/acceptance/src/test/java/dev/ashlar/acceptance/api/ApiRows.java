@@ -157,6 +157,7 @@ final class ApiRows {
             step("PUT", "/v1/keyspaces/Team", "", "400 invalid_argument", "a-z"),
             step("PUT", "/v1/keyspaces/store", "", "400 invalid_argument", "another name"),
             step("PUT", "/v1/keyspaces/team?requests_per_s=-1", "", "400 invalid_argument", "from 0 to"),
+            step("PUT", "/v1/keyspaces/team?retention=5", "", "400 invalid_argument", "such as 30m"),
             step("DELETE", "/v1/keyspaces/team?no=1", "", "400 invalid_argument", "no"),
             step("POST", "/v1/keyspaces/default/rows", "", "400 invalid_argument", "backup"),
             step("POST", "/v1/keyspaces/default/rows?backup=b", "xxxxx", "400 invalid_argument", "no rows"),

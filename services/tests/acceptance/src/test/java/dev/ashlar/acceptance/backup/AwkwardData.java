@@ -38,7 +38,7 @@ final class AwkwardData {
     /** Writes the data. */
     AwkwardData(BothApis store) {
         Http http = store.http();
-        http.send("PUT", "/v1/keyspaces/team?quota_bytes=94371840&requests_per_s=4321", "")
+        http.send("PUT", "/v1/keyspaces/team?quota_bytes=94371840&requests_per_s=4321&retention=72h", "")
                 .is(200);
         List.of("empty", "locked", "gone")
                 .forEach(name -> http.send("PUT", "/v1/keyspaces/" + name, "").is(200));

@@ -78,11 +78,11 @@ public final class SharedCluster implements BeforeEachCallback, AfterEachCallbac
         return cluster;
     }
 
-    /** Creates an empty keyspace, and returns its name. */
+    /** Creates an empty keyspace without a quota, and returns its name. */
     public String keyspace() {
         keyspaces++;
         String keyspace = "test-" + keyspaces;
-        send(cluster().stores().getFirst(), "PUT", "/v1/keyspaces/" + keyspace, 200);
+        send(cluster().stores().getFirst(), "PUT", "/v1/keyspaces/" + keyspace + "?quota_bytes=0", 200);
         return keyspace;
     }
 

@@ -32,7 +32,7 @@ class BesideTest {
     @Test
     void theCopyHasTheSettingsOfTheFirstClusterAndNoneOfItsNames() throws Exception {
         Programs.require("kustomize");
-        user.replace("sites/kv/settings.yaml", "disk-size: 1Gi", "disk-size: 9Gi");
+        user.replace("sites/kv/settings.yaml", "disk-size: 4Gi", "disk-size: 9Gi");
         user.append("sites/kv/parameters.env", "restoreFrom=/backup/old.backup\n");
         user.run("cd sites/kv && kustomize edit add component ../../gitops/production/stop"
                 + " ../../gitops/components/tls/cert-manager");

@@ -31,11 +31,11 @@ class DeclaredKeyspacesTest {
     void itsLimitsCanBeChangedLater() throws Exception {
         assertThat(keyspace("team-a", "2GiB", "500")).isZero();
         assertThat(keyspace("team-b", "", "")).isZero();
-        assertThat(Files.readString(component.resolve("quotas"))).endsWith("\nteam-a=2GiB 500/s\nteam-b=0\n");
+        assertThat(Files.readString(component.resolve("quotas"))).endsWith("\nteam-a=2GiB 500/s\nteam-b=128MiB\n");
 
         assertThat(keyspace("team-a", "4GiB")).isZero();
 
-        assertThat(Files.readString(component.resolve("quotas"))).endsWith("\nteam-b=0\nteam-a=4GiB 500/s\n");
+        assertThat(Files.readString(component.resolve("quotas"))).endsWith("\nteam-b=128MiB\nteam-a=4GiB 500/s\n");
         assertThat(keyspace("team-a", "", "100")).isZero();
         assertThat(Files.readString(component.resolve("quotas"))).endsWith("\nteam-a=4GiB 100/s\n");
         assertThat(keyspace("team-a", "", "0")).isZero();
@@ -56,6 +56,24 @@ class DeclaredKeyspacesTest {
                 .endsWith("\nteam-a=500rev\n")
                 .containsOnlyOnce("\nteam-a");
         assertThat(Files.readString(component.resolve("quotas"))).endsWith("\nteam-a=128MiB\n");
+    }
+
+    @Test
+    void onlyANewNameGetsTheDefaults() throws Exception {
+        assertThat(run("new").text()).contains("defaults QUOTA=128MiB RETENTION=1h");
+        Files.writeString(component.resolve("quotas"), "old=0\n", StandardOpenOption.APPEND);
+        assertThat(run("old", "", "100").text()).doesNotContain("defaults");
+        assertThat(run("unlimited", "0", "", "0").text()).doesNotContain("defaults");
+        Programs.replace(
+                checkout.resolve(OVERLAY + "/settings.yaml"),
+                "env: []",
+                "env: [{name: ASHLAR_KEYSPACE_RETENTION, value: 72h}]");
+        assertThat(keyspace("with-setting")).isZero();
+
+        assertThat(component.resolve("quotas"))
+                .content()
+                .endsWith("\nnew=128MiB\nold=0 100/s\nunlimited=0\nwith-setting=128MiB\n");
+        assertThat(component.resolve("retention")).content().endsWith("\nnew=1h\nunlimited=0\n");
     }
 
     @Test

@@ -1,5 +1,8 @@
 package dev.ashlar.acceptance.commits;
 
+import static dev.ashlar.acceptance.commits.Programs.ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -17,9 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import static dev.ashlar.acceptance.commits.Programs.ROOT;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The production overlay under a company's tools, as docs/operations/overlay.md describes it. */
 class OverlayToolsTest {
@@ -113,6 +113,19 @@ class OverlayToolsTest {
         assertThat(cluster.only("StatefulSet/coordinator").at(path).asText()).isEqualTo(request);
         assertThat(cluster.only(STORES).at(path).asText()).isEqualTo("384Mi");
         assertThat(user.file("kv/settings.yaml")).content().contains("memory: " + request);
+    }
+
+    /** Kubernetes refuses a change of the claim template, and a StorageClass may be unable to grow a claim. */
+    @Test
+    void onlyNewFoldersHaveDisksForTheHistory() throws Exception {
+        user.run(MAKE + "r.example && gitops/production/make-overlay gitops/overlays/rolling r.example");
+
+        for (String folder : List.of("kv", "gitops/overlays/rolling", "gitops/overlays/production")) {
+            JsonNode stores = user.render(folder).only("StatefulSet/store");
+            assertThat(List.of(stores.findValue("storage"), stores.findValue("ashlar.dev/disk-size")))
+                    .extracting(JsonNode::asText)
+                    .containsOnly(folder.endsWith("production") ? "1Gi" : "4Gi");
+        }
     }
 
     /** A fork's running cluster may be the template itself, so only {@code make-overlay} adds the component. */

@@ -249,7 +249,7 @@ class MemoryOverloadTest {
         ServerProcess store = cluster.stores().getFirst();
         List<Kind> steps = new ArrayList<>();
         for (String keyspace : List.of(BIG, "small")) {
-            steps.add(http(keyspace, Duration.ZERO, "PUT /v1/keyspaces/" + keyspace, "", NONE));
+            steps.add(http(keyspace, Duration.ZERO, "PUT /v1/keyspaces/" + keyspace + "?quota_bytes=0", "", NONE));
         }
         for (int i = 0; i < 110; i++) {
             steps.add(grpc("list", Duration.ZERO, KV + "Put", message(1, "list/" + i, 2, listValue)));

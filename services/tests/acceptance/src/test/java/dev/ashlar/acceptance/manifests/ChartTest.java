@@ -85,7 +85,7 @@ class ChartTest {
         ok(directory, "sh", "-ec", """
                 export OVERLAY=%s
                 bin/keyspace team-a 2GiB 1000000 1h
-                bin/keyspace team-c '' '' 0
+                bin/keyspace team-c 0 '' 0
                 bin/keyspace team-b
                 """.formatted(OVERLAY));
         Files.writeString(
@@ -99,7 +99,7 @@ class ChartTest {
                         etcd:
                           enabled: true
                           clientCertificates: true
-                          keyspaces: {team-a: {quota: 2GiB, rate: 1000000, retention: 1h}, team-b: {}, team-c: {retention: 0}}
+                          keyspaces: {team-a: {quota: 2GiB, rate: 1000000, retention: 1h}, team-b: {quota: 128MiB, retention: 1h}, team-c: {retention: 0}}
                         tls: {enabled: true, certManager: {enabled: true}}
                         backup: {enabled: true, s3: {enabled: true}, continuous: {enabled: true}}
                         restore: {enabled: true}

@@ -1,5 +1,7 @@
 package dev.ashlar.acceptance.release;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -7,6 +9,7 @@ import java.util.Map;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -61,14 +64,58 @@ class SeedAcrossReleasesTest {
 
             Ran restore = isOldCli ? Release.LAST.run(words) : AshlarCli.run(http.url(), words.toArray());
             restore.ends(0);
-            cluster.processes().forEach(ServerProcess::kill);
-            cluster.processes().forEach(process -> process.startFrom(build(!isOldCluster)));
-            cluster.processes().forEach(cluster::awaitReady);
+            restart(cluster, !isOldCluster);
 
             JsonNode expected = archive.expected();
             Unavailable.retry("the keyspaces", () -> StoredKeyspace.checkAll(http, store.etcdPort(), expected));
             Unavailable.retry("the keys", new StoredKeys(http, expected)::checkRestored);
         }
+    }
+
+    @Test
+    void theLastReleaseRestoresWhatThisVersionSavesBeforeFinalize(@TempDir Path directory)
+            throws IOException, InterruptedException {
+        Path checkpoint = directory.resolve("checkpoint.backup");
+        Path logical = directory.resolve("logical.backup");
+        try (LocalCluster cluster = LocalCluster.start(
+                "seed-before-finalize",
+                new ClusterSize(1, 1, 1),
+                waiting(),
+                started -> started.awaitReady(started.stores().getFirst()))) {
+            Http http = new Http(cluster.stores().getFirst().ports().url(), "");
+            cluster.await("an empty cluster", () -> http.send("DELETE", "/v1/seed", "").status() < 300);
+            cluster.await("a write", () -> http.send("PUT", "/v1/keyspaces/default/kv/a", "old").status() < 300);
+            restart(cluster, false);
+            Unavailable.retry("a keyspace", () -> http.send("PUT", "/v1/keyspaces/team", "").is(200));
+            http.send("PUT", "/v1/keyspaces/team/kv/a", "1").is(201);
+            http.send("PUT", "/v1/keyspaces/team/kv/a", "2").is(200);
+            http.send("PUT", "/v1/kv/a", "new").is(200);
+            http.send("PUT", "/v1/keyspaces/team?retention=1h", "").is(409);
+            assertThat(http.send("GET", "/v1/keyspaces", "").json().findValuesAsText("quota_bytes"))
+                    .containsExactly("0", "0");
+            AshlarCli.run(http.url(), "backup", "--checkpoint", checkpoint).ends(0);
+            AshlarCli.run(http.url(), "backup", logical).ends(0);
+
+            cluster.processes().forEach(ServerProcess::kill);
+            cluster.processes().forEach(cluster::loseDisk);
+            cluster.processes().forEach(process -> process.startFrom(build(true)));
+            cluster.awaitReady(cluster.stores().getFirst());
+            Release.LAST
+                    .run(List.of("-e", http.url(), "--timeout", "2m", "restore", checkpoint.toString()))
+                    .ends(0);
+
+            assertThat(http.send("GET", "/v1/kv/a", "").is(200).body()).isEqualTo("new");
+            assertThat(http.send("GET", "/v1/keyspaces/team/kv/a", "").is(200).body()).isEqualTo("2");
+            http.send("DELETE", "/v1/keyspaces/team", "").is(204);
+            AshlarCli.run(http.url(), "restore", logical, "--only-keyspace", "team").ends(0);
+            assertThat(http.send("GET", "/v1/keyspaces/team/kv/a", "").is(200).body()).isEqualTo("2");
+        }
+    }
+
+    private static void restart(LocalCluster cluster, boolean isOld) {
+        cluster.processes().forEach(ServerProcess::kill);
+        cluster.processes().forEach(process -> process.startFrom(build(isOld)));
+        cluster.processes().forEach(cluster::awaitReady);
     }
 
     private static Programs build(boolean isOld) {

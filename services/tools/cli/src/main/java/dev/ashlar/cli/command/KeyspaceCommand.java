@@ -34,18 +34,18 @@ public final class KeyspaceCommand implements Command {
                                 + " that are given and keeps the others.")
                 .argument("ACTION", "ls, create, compact or delete.")
                 .optional("NAME", "Lower-case letters, digits and '-'.")
-                .option("--quota", "SIZE", "With create: refuse writes beyond this size, such as 2GiB; 0 for no limit.")
+                .option("--quota", "SIZE", "With create: refuse writes beyond this size, such as 2GiB; 0 for no limit. A new keyspace has 128MiB.")
                 .option(
                         "--rate",
                         "N",
                         "With create: limit of requests per second at each store; 0 for the default of 5000.")
-                .habit(
-                        "retention",
-                        "a retention is a setting of the stores: use `make keyspace OVERLAY=FOLDER NAME=team-a"
-                                + " RETENTION=1h`, the chart"
-                                + " value etcd.keyspaces.NAME.retention, or a file in ASHLAR_RETENTION_DIR")
+                .option(
+                        "--retention",
+                        "KEEP",
+                        "With create: history to keep, such as 72h or 10000rev; 0 for all; none for the stores' setting. A"
+                                + " new keyspace has 1h.")
                 .examples(
-                        "  ashlar keyspace create team-a --quota 2GiB --rate 500",
+                        "  ashlar keyspace create team-a --quota 2GiB --rate 500 --retention 30m",
                         "  ashlar keyspace ls",
                         "  ashlar keyspace compact team-a              frees replaced and deleted values",
                         "  ashlar keyspace delete team-a               with all its keys");
@@ -59,8 +59,8 @@ public final class KeyspaceCommand implements Command {
             throw new CliException(
                     ExitCode.USAGE, action.equals("ls") ? "ls takes no NAME" : "give the NAME of the keyspace");
         }
-        if (!action.equals("create") && (given.has("--quota") || given.has("--rate"))) {
-            throw new CliException(ExitCode.USAGE, "--quota and --rate are only for create; nothing was changed");
+        if (!action.equals("create") && (given.has("--quota") || given.has("--rate") || given.has("--retention"))) {
+            throw new CliException(ExitCode.USAGE, "--quota, --rate and --retention are only for create; nothing was changed");
         }
         switch (action) {
             case "ls" -> list(session);
@@ -92,6 +92,9 @@ public final class KeyspaceCommand implements Command {
                             query.putIfAbsent(limit, keyspace.path(limit).asText("0")));
                 }
             }
+        }
+        if (given.has("--retention")) {
+            query.put("retention", given.text("--retention"));
         }
         change(session, "PUT", PATH + "/" + Paths.encoded(name) + Paths.query(query), name + " is ready");
     }

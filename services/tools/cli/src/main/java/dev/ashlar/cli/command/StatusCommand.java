@@ -97,6 +97,7 @@ public final class StatusCommand implements Command {
         } else {
             ClusterTables.print(view, KeyspaceLine.of(keyspaces), root.terminal());
             print("problems of keyspaces", keyspaceProblems);
+            print("keyspaces that can fill the disks", KeyspaceLine.diskWarnings(keyspaces, view.stores()));
             print(
                     "unfinished restores, which stop every backup",
                     isClosed ? List.of(KeyspaceLine.CLUSTER_CLOSED) : KeyspaceLine.unfinishedRestores(keyspaces));

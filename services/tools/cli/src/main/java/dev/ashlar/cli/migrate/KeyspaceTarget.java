@@ -65,7 +65,7 @@ final class KeyspaceTarget implements Target {
 
     @Override
     public void create() throws InterruptedException {
-        stores.ask(new Call("PUT", path, Map.of(), Optional.empty()));
+        stores.ask(new Call("PUT", path + "?quota_bytes=0", Map.of(), Optional.empty()));
     }
 
     @Override

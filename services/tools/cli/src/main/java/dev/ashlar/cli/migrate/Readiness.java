@@ -24,12 +24,15 @@ public record Readiness(Optional<String> endpoint, boolean canConnect, boolean n
      * be copied already.
      */
     static Readiness of(String keyspace, KeyspaceSetup setup, Target.Status status, long bytes) {
-        List<String> warnings = connection(keyspace, setup);
+        String quota = Math.max(SUGGESTED_QUOTA_MIB_MIN, 4 * (bytes >> 20)) + "MiB";
+        // A declaration without a quota would set the default, which may be below the data.
+        String declaration = keyspace + " QUOTA="
+                + (status.quotaBytes() == 0 ? quota : Math.ceilDiv(status.quotaBytes(), 1 << 20) + "MiB");
+        List<String> warnings = connection(keyspace, declaration, setup);
         boolean canConnect = warnings.isEmpty();
         boolean isDefault = keyspace.equals("default");
         boolean isDeclared = setup.getOnKubernetes() && !isDefault;
 
-        String quota = Math.max(SUGGESTED_QUOTA_MIB_MIN, 4 * (bytes >> 20)) + "MiB";
         String setQuota = isDeclared
                 ? declare(keyspace + " QUOTA=" + quota)
                 : "Run `ashlar keyspace create " + keyspace + " --quota " + quota + "`.";
@@ -51,8 +54,8 @@ public record Readiness(Optional<String> endpoint, boolean canConnect, boolean n
             warnings.add("the keyspace has no automatic compaction, so its history grows unless a client compacts it,"
                     + " as Kubernetes does. "
                     + (isDeclared
-                            ? declare(keyspace + " RETENTION=1h")
-                            : "Start the stores with ASHLAR_KEYSPACE_RETENTION=1h."));
+                            ? declare(declaration + " RETENTION=1h")
+                            : "Run `ashlar keyspace create " + keyspace + " --retention 1h`."));
         }
         return new Readiness(
                 Optional.of(setup.getEndpoint()).filter(url -> !url.isEmpty()),
@@ -61,7 +64,7 @@ public record Readiness(Optional<String> endpoint, boolean canConnect, boolean n
                 List.copyOf(warnings));
     }
 
-    private static List<String> connection(String keyspace, KeyspaceSetup setup) {
+    private static List<String> connection(String keyspace, String declaration, KeyspaceSetup setup) {
         List<String> warnings = new ArrayList<>();
         if (setup.getEndpoint().isEmpty()) {
             warnings.add("etcd's API is off, so no client of etcd can connect. "
@@ -74,7 +77,7 @@ public record Readiness(Optional<String> endpoint, boolean canConnect, boolean n
             warnings.add("clients select the keyspace by the host name " + setup.getUnknownHost()
                     + (setup.getOnKubernetes() && !keyspace.equals("default")
                             ? ", which has no Service. Add components/keyspaces to the stores' overlay. "
-                                    + declare(keyspace)
+                                    + declare(declaration)
                             : ". Make sure that it resolves to the stores, by DNS or the clients' /etc/hosts."));
         }
         if (setup.getNeedsToken() && !setup.getTokenExists()) {

@@ -76,7 +76,7 @@ interface Target {
      */
     KeyspaceSetup setup() throws InterruptedException;
 
-    /** Creates the migration's target keyspace, without a quota or other limits. */
+    /** Creates the migration's target keyspace, without a quota: the default could stop the copy or the clients. */
     void create() throws InterruptedException;
 
     /**

@@ -5,6 +5,7 @@ import java.util.List;
 
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.backup.UnfinishedRestore;
+import dev.ashlar.common.cluster.StoreInfo;
 
 /** Formats what {@code ashlar status} says about keyspaces: their number, quota usage and unfinished restores. */
 public final class KeyspaceLine {
@@ -12,6 +13,9 @@ public final class KeyspaceLine {
 
     private static final int NAMES_MAX = 10;
     private static final int PERCENT = 100;
+
+    /** What a store needs for its log, beside twice its data. */
+    private static final long LOG_BYTES = 512 << 20;
 
     private KeyspaceLine() {}
 
@@ -64,6 +68,40 @@ public final class KeyspaceLine {
         }
         list.path("problems").forEach(problem -> problems.add(problem.asText()));
         return problems;
+    }
+
+    /**
+     * Returns warnings about keyspaces that can fill the disks. They do not make {@code status --check} fail, since
+     * nothing is wrong yet.
+     */
+    public static List<String> diskWarnings(JsonValue list, List<StoreInfo> stores) {
+        List<String> unlimited = new ArrayList<>();
+        double quotaBytes = 0;
+        for (JsonValue keyspace : list.path("keyspaces")) {
+            String name = keyspace.path("name").asText();
+            long quota = keyspace.path("quota_bytes").asLong();
+            quotaBytes += quota;
+            if (quota == 0 && !name.equals("default")) {
+                unlimited.add(keyspace.path("retention").asText("0").equals("0") ? name + " (no retention)" : name);
+            }
+        }
+        List<String> warnings = new ArrayList<>();
+        if (!unlimited.isEmpty()) {
+            warnings.add("without a quota: " + names(unlimited) + ". Set a quota, and a retention unless a client"
+                    + " compacts: `ashlar keyspace create NAME --quota SIZE --retention 1h`, or where the keyspace is"
+                    + " declared");
+        }
+        long neededBytes = (long) (2 * quotaBytes + LOG_BYTES);
+        long capacityBytes = stores.stream()
+                .mapToLong(StoreInfo::capacityBytes)
+                .filter(bytes -> bytes > 0)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        if (quotaBytes > 0 && neededBytes > capacityBytes) {
+            warnings.add("the quotas of " + Size.of((long) quotaBytes) + " in all need disks of " + Size.of(neededBytes)
+                    + ", and the smallest has " + Size.of(capacityBytes) + ". Grow the disks, or lower the quotas");
+        }
+        return warnings;
     }
 
     /**
