@@ -57,6 +57,17 @@ class ManyKeysTest {
     }
 
     @Test
+    void theStoresCountUnlessTheyAreTooOld() {
+        store.answers(200, "{\"items\":[],\"count\":40,\"cursor\":\"c1\"}")
+                .refuses(400, "invalid_argument", "parameter 'count' is unknown; known parameters are cursor")
+                .answers(200, page("", "a", "b"));
+
+        assertThat(Ran.ashlar("ls", "--count", "-e", store.url()).out()).isEqualTo("42\n");
+        assertThat(store.asked.getFirst().uri()).contains("count=true");
+        assertThat(store.asked.getLast().uri()).endsWith("cursor=c1").doesNotContain("count");
+    }
+
+    @Test
     void aPrefixIsDeleted() {
         store.answers(200, "{\"deleted\":12,\"atomic\":true}").answers(200, "{\"deleted\":0,\"atomic\":true}");
 

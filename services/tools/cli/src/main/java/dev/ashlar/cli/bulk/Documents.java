@@ -35,6 +35,7 @@ final class Documents {
     private static final String BLANKS_AND_COMMENTS = "(?:\\s++|//[^\\r\\n]*+|/\\*.*?\\*/)*+";
 
     private final PushbackReader in;
+    private final char[] block = new char[512];
     private final Form form;
     /** The parser of the whole input; null for JSON Lines, where an invalid line does not end the reading. */
     private final JsonParser parser;
@@ -177,11 +178,7 @@ final class Documents {
         while (!ended) {
             StringBuilder line = new StringBuilder();
             number = ++linesRead;
-            int c = in.read();
-            for (; c >= 0 && c != '\n' && c != '\r'; c = in.read()) {
-                checkSize(line.length());
-                line.append((char) c);
-            }
+            int c = readLine(line);
             int following = c == '\r' ? in.read() : -1;
             if (following >= 0 && following != '\n') {
                 in.unread(following);
@@ -196,6 +193,22 @@ final class Documents {
             }
         }
         return null;
+    }
+
+    /** Appends the rest of a line, and returns the character that ends it; -1 at the end of the input. */
+    private int readLine(StringBuilder line) throws IOException {
+        for (int length = in.read(block); length >= 0; length = in.read(block)) {
+            int end = 0;
+            while (end < length && block[end] != '\n' && block[end] != '\r') {
+                end++;
+            }
+            checkSize(line.append(block, 0, end).length());
+            if (end < length) {
+                in.unread(block, end + 1, length - end - 1);
+                return block[end];
+            }
+        }
+        return -1;
     }
 
     /** Reads the rest of an object whose first line has only its opening brace. */

@@ -1,11 +1,12 @@
 package dev.ashlar.cli.command;
 
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 
 import dev.ashlar.cli.bulk.BulkItem;
 import dev.ashlar.cli.output.ValuePreview;
@@ -31,16 +32,16 @@ final class Comparison {
      * Summary of a value, used to compare an import file with the cluster: its SHA-256 hash, size and first characters.
      * {@code contentType} is the type stored in the cluster or given in the file; empty if the file gives none.
      */
-    record Value(String hash, int bytes, String preview, String contentType, boolean expires) {
-        static Value of(byte[] value, String contentType, boolean expires) {
-            return new Value(sha256(value), value.length, ValuePreview.of(value), contentType, expires);
-        }
-    }
+    record Value(ByteBuffer hash, int bytes, Supplier<String> preview, String contentType, boolean expires) {}
 
     /** Receives each compared key with its values in the cluster and in the import file. A missing value is null. */
     interface Listener {
         void accept(Change change, String key, Value cluster, Value input);
     }
+
+    private static final int KEPT_BYTES_MAX = 128;
+
+    private final MessageDigest digest = sha256();
 
     /** The values of the import file, by key. Null stands for a key that the import deletes. */
     private final Map<String, Value> wanted = new LinkedHashMap<>();
@@ -54,7 +55,7 @@ final class Comparison {
                 item.key(),
                 item.deletes()
                         ? null
-                        : Value.of(
+                        : kept(
                                 item.value(), item.contentType(), item.fields().containsKey("ttl")));
     }
 
@@ -81,7 +82,7 @@ final class Comparison {
                 boolean named = wanted.containsKey(key);
                 if (named || scope != null) {
                     Value input = wanted.remove(key);
-                    Value cluster = Value.of(
+                    Value cluster = summary(
                             Base64.getDecoder().decode(item.path("value").asText()),
                             item.path("content_type").asText(),
                             KeyPages.expiresInMs(item).isPresent());
@@ -122,9 +123,25 @@ final class Comparison {
         return halved ? common.substring(0, common.length() - 1) : common;
     }
 
-    private static String sha256(byte[] value) {
+    /** Only a value that differs is shown, so its preview is made on demand. */
+    private Value summary(byte[] value, String contentType, boolean expires) {
+        return new Value(
+                ByteBuffer.wrap(digest.digest(value)), value.length, () -> ValuePreview.of(value), contentType, expires);
+    }
+
+    /** As {@link #summary}, for a value that waits in memory. A long one is kept only as its preview. */
+    private Value kept(byte[] value, String contentType, boolean expires) {
+        Value whole = summary(value, contentType, expires);
+        if (value.length <= KEPT_BYTES_MAX) {
+            return whole;
+        }
+        String preview = whole.preview().get();
+        return new Value(whole.hash(), value.length, () -> preview, contentType, expires);
+    }
+
+    private static MessageDigest sha256() {
         try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(value));
+            return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException never) {
             throw new IllegalStateException(never);
         }

@@ -103,7 +103,7 @@ public final class DiffCommand implements Command {
                     sign,
                     ValuePreview.printable(key),
                     Integer.toString(value.bytes()),
-                    typeOnly ? "(" + ValuePreview.printable(value.contentType()) + ")" : value.preview());
+                    typeOnly ? "(" + ValuePreview.printable(value.contentType()) + ")" : value.preview().get());
         }
     }
 }

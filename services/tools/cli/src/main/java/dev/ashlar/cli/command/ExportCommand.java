@@ -68,7 +68,7 @@ public final class ExportCommand implements Command {
     @Override
     public int run(Session root, Given given) throws InterruptedException {
         String prefix = given.text("PREFIX");
-        out = root.terminal().out();
+        out = root.terminal().buffered();
         if (given.has("--from")) {
             return fromBackup(root, given, prefix == null ? "" : prefix);
         }
@@ -127,6 +127,7 @@ public final class ExportCommand implements Command {
             long leftOut = Extract.keys(
                     file, backup, keyspace, selected, key -> print(key.name(), key.value(), key.contentType(), key.ttlMs()));
             String omission = Counted.of(leftOut, "key") + " of etcd's API: too large for /v1/kv, or not UTF-8";
+            out.flush();
             boolean isExact = given.has("--exact");
             if (leftOut > 0 && !given.has(KeyPages.SKIP) && !(isExact && count > 0)) {
                 throw new CliException(

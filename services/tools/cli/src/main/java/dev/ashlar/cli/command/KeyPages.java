@@ -97,6 +97,23 @@ final class KeyPages {
         return items;
     }
 
+    /** Counts the keys of a listing without values. Stores of 0.7.0 cannot count, so they send the keys. */
+    long count() throws InterruptedException {
+        query.put("count", "true");
+        long keys = 0;
+        while (left > 0) {
+            Answer response = send();
+            if (response.status() == ErrorCode.INVALID_ARGUMENT.status()
+                    && Problem.of(response).detail().contains("parameter 'count' is unknown")) {
+                query.remove("count");
+                response = send();
+            }
+            JsonValue page = read(response);
+            keys += page.path("count").asLong() + page.path("items").size();
+        }
+        return keys;
+    }
+
     private Answer send() throws InterruptedException {
         query.put("limit", Long.toString(Math.min(left, pageItems)));
         return stores.send(Call.get("/v1/kv" + Paths.query(query)));

@@ -100,6 +100,9 @@ public final class LsCommand implements Command {
         if (folders) {
             return folders(new Folders(pages, given.text("PREFIX", "")), limit, count);
         }
+        if (count && limit == null && (contains + value).isEmpty()) {
+            return counted(pages.count());
+        }
         long found = 0;
         for (JsonValue page = pages.next(); page.size() > 0; page = pages.next()) {
             List<JsonValue> items = new ArrayList<>();
@@ -152,7 +155,7 @@ public final class LsCommand implements Command {
     }
 
     private void show(List<JsonValue> items) {
-        PrintStream out = root.terminal().out();
+        PrintStream out = root.terminal().buffered();
         for (JsonValue item : items) {
             if (root.output() == OutputFormat.json) {
                 Map<String, Object> fields = new LinkedHashMap<>(item.fields());
@@ -178,6 +181,7 @@ public final class LsCommand implements Command {
             }
         }
         table.print(out);
+        out.flush();
         root.terminal().endUnread();
     }
 
