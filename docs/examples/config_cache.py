@@ -7,7 +7,7 @@ import json
 import sys
 from collections.abc import Iterator
 
-from keyspace import Refused, call, text, values, watch
+from keyspace import Refused, call, is_lock, text, values, watch
 
 
 def revision() -> int:
@@ -30,11 +30,11 @@ def states(prefix: str) -> Iterator[dict[str, str]]:
         if name == "open" or event["revision"] <= first:
             continue
         if event["key"].startswith(prefix):
-            changed = True
-            if name == "put":
+            if name == "put" and not is_lock(event):
                 cache[event["key"]] = text(event)
-            else:
-                cache.pop(event["key"], None)
+                changed = True
+            elif cache.pop(event["key"], None) is not None:
+                changed = True
         if changed and event.get("complete") and event["revision"] >= last:
             changed = False
             yield dict(cache)

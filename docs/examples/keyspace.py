@@ -8,8 +8,10 @@ from __future__ import annotations
 
 import base64
 import contextlib
+import hashlib
 import json
 import os
+import re
 import sys
 import threading
 import time
@@ -75,13 +77,22 @@ def text(item: dict[str, str]) -> str:
     return base64.b64decode(item["value"]).decode(errors="backslashreplace")
 
 
+def is_lock(item: dict[str, str]) -> bool:
+    """Whether a key belongs to a lock: NAME.lock of its holder, or NAME/HEX of a place in its queue."""
+    name, _, last = item["key"].rpartition("/")
+    if last.endswith(".lock"):
+        return bool(re.fullmatch(r'\{"owner":".*","id":"[0-9a-f-]{36}"\}', text(item).strip()))
+    digest = hashlib.sha256(f"{name}\0{text(item)}".encode()).digest()
+    return last == f"{int.from_bytes(digest[:8], 'big') >> 1 | 1:x}"
+
+
 def values(prefix: str) -> dict[str, str]:
-    """All pages of a list."""
+    """All pages of a list, without the keys of locks."""
     found: dict[str, str] = {}
     cursor: str | None = ""
     while cursor is not None:
         page = call("GET", "/kv?" + urlencode({"prefix": prefix, "cursor": cursor}))
-        found |= {item["key"]: text(item) for item in page["items"]}
+        found |= {item["key"]: text(item) for item in page["items"] if not is_lock(item)}
         cursor = page["cursor"]
     return found
 

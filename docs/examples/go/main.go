@@ -4,6 +4,8 @@ package main
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
+	"encoding/binary"
 	"fmt"
 	"log"
 	"maps"
@@ -91,7 +93,9 @@ func mirror(ctx context.Context, client *clientv3.Client, prefix string, latest 
 	}
 	keys := map[string]string{}
 	for _, kv := range list.Kvs {
-		keys[string(kv.Key)] = string(kv.Value)
+		if !isLock(string(kv.Key), string(kv.Value), kv.Lease) {
+			keys[string(kv.Key)] = string(kv.Value)
+		}
 	}
 	latest.Store(new(maps.Clone(keys)))
 	for changes := range client.Watch(ctx, prefix, clientv3.WithPrefix(), clientv3.WithRev(list.Header.Revision+1)) {
@@ -99,15 +103,25 @@ func mirror(ctx context.Context, client *clientv3.Client, prefix string, latest 
 			return changes.Err()
 		}
 		for _, event := range changes.Events {
-			if event.Type == clientv3.EventTypeDelete {
-				delete(keys, string(event.Kv.Key))
+			key, value := string(event.Kv.Key), string(event.Kv.Value)
+			if event.Type == clientv3.EventTypeDelete || isLock(key, value, event.Kv.Lease) {
+				delete(keys, key)
 			} else {
-				keys[string(event.Kv.Key)] = string(event.Kv.Value)
+				keys[key] = value
 			}
 		}
 		latest.Store(new(maps.Clone(keys)))
 	}
 	return ctx.Err()
+}
+
+// isLock reports whether a key belongs to a lock: NAME.lock, or a place in the queue, which etcd's clients name after
+// their lease, and Ashlar's HTTP API after the owner.
+func isLock(key, value string, lease int64) bool {
+	name := key[:max(0, strings.LastIndex(key, "/"))]
+	owner := sha256.Sum256([]byte(name + "\x00" + value))
+	return lease != 0 && (strings.HasSuffix(key, ".lock") || key == fmt.Sprintf("%s/%x", name, lease) ||
+		key == fmt.Sprintf("%s/%x", name, binary.BigEndian.Uint64(owner[:])>>1|1))
 }
 
 // retry runs a task again and again, until the program stops.

@@ -56,7 +56,7 @@ public final class AshlarClient implements AutoCloseable {
     AshlarClient(Sender sender) {
         this.sender = sender;
         this.leases = new Leases(sender);
-        this.locks = new Locks(sender, leases);
+        this.locks = new Locks(sender);
     }
 
     /** Returns a new builder. */
@@ -144,9 +144,6 @@ public final class AshlarClient implements AutoCloseable {
      * @throws PreconditionFailedException if the condition of the options does not hold
      */
     public Written put(String key, byte[] value, WriteOptions options) {
-        if (isFencedByKey(options)) {
-            return new KeyFence(sender, options).put(key, value);
-        }
         if (options.lease().isPresent()) {
             return leases.put(key, value, options);
         }
@@ -181,9 +178,6 @@ public final class AshlarClient implements AutoCloseable {
      */
     public OptionalLong delete(String key, WriteOptions options) {
         Map<String, String> headers = options.headers("delete", true, false);
-        if (isFencedByKey(options)) {
-            return new KeyFence(sender, options).delete(key);
-        }
         Answer response = sender.write(new Call("DELETE", Paths.key(key), headers, Optional.empty()), key);
         if (Problem.isNotFound(response)) {
             return OptionalLong.empty();
@@ -226,18 +220,12 @@ public final class AshlarClient implements AutoCloseable {
     public TxnResult txn(Txn txn, WriteOptions options) {
         Map<String, String> headers = options.headers("a transaction", false, false);
         String key = txn.key();
-        return isFencedByKey(options)
-                ? new KeyFence(sender, options).txn(txn)
-                : Txn.result(succeeded(sender.send(txn.call(headers), key)));
-    }
-
-    private boolean isFencedByKey(WriteOptions options) {
-        return options.fence().isPresent() && leases.areServed();
+        return Txn.result(succeeded(sender.send(txn.call(headers), key)));
     }
 
     /**
-     * Returns the latest changes of a key of {@code /v1/kv}, newest first. The history reaches back at most one hour,
-     * and a response ends early at 2 MiB of values.
+     * Returns the latest changes of a key, newest first. The history reaches back at most one hour, or in a keyspace to
+     * its last compaction. A response ends early at 2 MiB of values.
      *
      * @param limit the most changes to return, from 1 to 100
      * @since 0.6.0
@@ -260,23 +248,25 @@ public final class AshlarClient implements AutoCloseable {
      * Acquires a lock, and waits for it if necessary. After an unknown outcome the lock may stay held until its TTL
      * ends.
      *
-     * <p>In a keyspace the lock is the key {@code name + ".lock"} with a lease, and so appears in lists and watches.
+     * <p>In a keyspace, waiters get the lock in the order of their arrival. Lists and watches show its keys there:
+     * {@code name + ".lock"}, and one below {@code name + "/"} for the holder and for each waiter.
      *
      * @param ttl how long the lock is held without a renewal, from 1 s to 1 hour
      * @param wait how long to wait for the lock
      * @return the lock, or empty if another owner held it for the whole wait
      */
     public Optional<HeldLock> lock(String name, Duration ttl, Duration wait) {
-        return locks.acquire(name, UUID.randomUUID().toString(), false, ttl, wait);
+        return locks.acquire(name, UUID.randomUUID().toString(), Locks.Caller.RANDOM, ttl, wait);
     }
 
     /**
      * Acquires a lock for a named owner, as {@link #lock(String, Duration, Duration)} does for a random one. An owner
-     * that already holds the lock gets it again with the same fencing token, and in a keyspace also with the same TTL.
-     * So callers that must exclude each other need different owners.
+     * that already holds the lock gets it again with the same fencing token. So callers that must exclude each other
+     * need different owners. In a keyspace the TTL is never shortened, and a longer TTL ends the owner's earlier
+     * {@link HeldLock}s.
      */
     public Optional<HeldLock> lock(String name, String owner, Duration ttl, Duration wait) {
-        return locks.acquire(name, owner, true, ttl, wait);
+        return locks.acquire(name, owner, Locks.Caller.NAMED, ttl, wait);
     }
 
     /**
@@ -355,7 +345,7 @@ public final class AshlarClient implements AutoCloseable {
      */
     public Registration register(String key, String value, Duration ttl) {
         Supervisor supervisor = new Supervisor("registration of " + key, recipes);
-        Registration registration = new Registration(sender, leases, supervisor, key, value, ttl);
+        Registration registration = new Registration(sender, supervisor, key, value, ttl);
         start(supervisor, registration.task());
         return registration;
     }
@@ -371,7 +361,7 @@ public final class AshlarClient implements AutoCloseable {
 
     /**
      * Loads the keys below a prefix in the background, and follows their changes until the cache or this client is
-     * closed.
+     * closed. The views leave out the keys of {@linkplain #lock(String, Duration, Duration) locks}.
      *
      * @param listener receives the first view, and each later one in which a key or a value differs. It runs on the
      *     cache's thread, so the view does not advance meanwhile. An exception that it throws is logged

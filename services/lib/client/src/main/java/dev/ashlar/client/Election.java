@@ -120,7 +120,7 @@ public final class Election implements AutoCloseable {
         this.renewDeadline = renewDeadline;
         this.listener = listener;
         this.owner = newOwner();
-        locks.check(name, owner, ttl);
+        Locks.check(name, owner, ttl);
         renewDeadline.ifPresent(this::checkDeadline);
     }
 
@@ -140,7 +140,7 @@ public final class Election implements AutoCloseable {
         releasePrevious();
         Optional<HeldLock> won = Optional.empty();
         while (won.isEmpty() && !supervisor.isClosed()) {
-            won = locks.acquire(name, owner, false, ttl, WAIT);
+            won = locks.acquire(name, owner, Locks.Caller.CANDIDATE, ttl, WAIT);
             if (won.isEmpty()) {
                 supervisor.succeeded();
             }

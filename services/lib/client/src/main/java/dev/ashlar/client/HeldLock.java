@@ -1,7 +1,7 @@
 package dev.ashlar.client;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 
 import dev.ashlar.client.error.AshlarException;
@@ -15,15 +15,25 @@ import dev.ashlar.client.error.AshlarException;
  */
 public final class HeldLock implements AutoCloseable {
     private final Fence fence;
+    private final Map<String, String> fencing;
     private final String owner;
-    private final Optional<byte[]> keyValue;
+    private final Optional<String> key;
+    private final Optional<String> keyText;
     private final Hold hold;
 
-    /** @param keyValue the value of the lock's key; empty for a lock of {@code /v1/locks} */
-    HeldLock(Fence fence, String owner, Optional<byte[]> keyValue, Hold hold) {
+    /** @param fencing the headers of a fenced request */
+    HeldLock(
+            Fence fence,
+            Map<String, String> fencing,
+            String owner,
+            Optional<String> key,
+            Optional<String> keyText,
+            Hold hold) {
         this.fence = fence;
+        this.fencing = fencing;
         this.owner = owner;
-        this.keyValue = keyValue;
+        this.key = key;
+        this.keyText = keyText;
         this.hold = hold;
     }
 
@@ -55,7 +65,7 @@ public final class HeldLock implements AutoCloseable {
      * @since 0.6.0
      */
     public Optional<String> key() {
-        return keyValue.map(value -> KeyLocks.keyOf(name()));
+        return key;
     }
 
     /**
@@ -66,7 +76,7 @@ public final class HeldLock implements AutoCloseable {
      * @since 0.6.0
      */
     public Optional<String> keyText() {
-        return keyValue.map(value -> new String(value, StandardCharsets.UTF_8));
+        return keyText;
     }
 
     /**
@@ -141,7 +151,7 @@ public final class HeldLock implements AutoCloseable {
         return hold;
     }
 
-    Optional<byte[]> keyValue() {
-        return keyValue;
+    Map<String, String> fencing() {
+        return fencing;
     }
 }

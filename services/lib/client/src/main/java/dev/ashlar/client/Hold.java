@@ -67,14 +67,6 @@ abstract class Hold {
     /** Ends the hold by {@link Sender#cleanUp}, and returns false if it had ended before. */
     abstract boolean sendRelease();
 
-    /**
-     * An additional check that runs after a renewal, so that it cannot delay the renewal. Returns false if the hold has
-     * certainly ended.
-     */
-    boolean isIntact() {
-        return true;
-    }
-
     /** The time limit for an attempt at one store, short enough that a frozen store leaves time for the others. */
     static Duration attemptLimit(Duration ttl) {
         return Duration.ofMillis(Math.max(ATTEMPT_MS_MIN, ttl.toMillis() / 10));
@@ -124,9 +116,7 @@ abstract class Hold {
         long nowNanos = System.nanoTime();
         if (!ended && attemptRenewal()) {
             sentNanos.updateAndGet(last -> nowNanos - last > 0 ? nowNanos : last);
-            if (isIntact()) {
-                return true;
-            }
+            return true;
         }
         lose(
                 hasTimeLeft() || ended

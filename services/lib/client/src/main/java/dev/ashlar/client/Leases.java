@@ -12,7 +12,6 @@ import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.error.UnknownOutcomeException;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.Call;
-import dev.ashlar.client.http.Connection;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
@@ -24,7 +23,7 @@ import dev.ashlar.common.error.ErrorCode;
  * {@code invalid_argument} for the keys of {@code /v1/kv}, which have no leases. This class is thread-safe.
  */
 public final class Leases {
-    /** The header that names the lease of a key. */
+    /** The header that names the lease of a key, or of the lock that fences a request. */
     static final String HEADER = "Ashlar-Lease";
 
     private static final String PATH = "/v1/leases";
@@ -33,44 +32,9 @@ public final class Leases {
     private static final String ANY_KEY = "lease";
 
     private final Sender sender;
-    private final boolean isDefault;
-
-    /** See {@link #areServed}; null until a store has been asked. */
-    private volatile Boolean served;
 
     Leases(Sender sender) {
         this.sender = sender;
-        Optional<String> keyspace = sender.connection().keyspace();
-        this.isDefault = keyspace.equals(Optional.of(Connection.DEFAULT_KEYSPACE));
-        this.served = isDefault ? null : (Boolean) keyspace.isPresent();
-    }
-
-    /**
-     * Whether the client's keys have leases. If not, they have TTLs, {@code /v1/locks} and {@code Ashlar-Fencing}. For
-     * the keyspace {@code default} that depends on the number of shards, so the first call asks a store.
-     */
-    boolean areServed() {
-        Boolean known = served;
-        return known != null ? known : areServedNow();
-    }
-
-    /**
-     * Like {@link #areServed}, but for the keyspace {@code default} always asks a store: a restore can change the
-     * number of shards.
-     */
-    boolean areServedNow() {
-        if (isDefault) {
-            try {
-                var unused = get("1", false);
-                served = true;
-            } catch (AshlarException refused) {
-                if (!refused.code().equals(ErrorCode.INVALID_ARGUMENT.code())) {
-                    throw refused;
-                }
-                served = false;
-            }
-        }
-        return served;
     }
 
     /**
@@ -112,85 +76,23 @@ public final class Leases {
         return renew(id, Hold.attemptLimit(Duration.ZERO)).map(response -> new Started(state(response), sentNanos));
     }
 
-    private class Lease extends Hold {
-        final String id;
+    private final class Lease extends Hold {
+        private final String id;
 
-        Lease(String name, Started lease) {
-            super(name, lease.ttl(), lease.sentNanos());
+        Lease(Started lease) {
+            super("lease " + lease.id(), lease.ttl(), lease.sentNanos());
             this.id = lease.id();
         }
 
         @Override
-        final boolean sendRenewal(Duration attemptLimit) {
+        boolean sendRenewal(Duration attemptLimit) {
             return Leases.this.renew(id, attemptLimit).isPresent();
         }
 
         @Override
-        final boolean sendRelease() {
+        boolean sendRelease() {
             return revoke(id);
         }
-    }
-
-    /** A key with a lease of its own. It is also lost when another client deletes or overwrites the key. */
-    final class LeasedKey extends Lease {
-        private final String key;
-        private final long revision;
-
-        private LeasedKey(Started lease, String key, long revision) {
-            super("key " + key, lease);
-            this.key = key;
-            this.revision = revision;
-        }
-
-        long revision() {
-            return revision;
-        }
-
-        @Override
-        boolean isIntact() {
-            return mayBeAttached(id, key, revision, deadline().dividedBy(3));
-        }
-    }
-
-    /**
-     * Returns false if a key certainly lacks this lease or revision. Reads count for the keyspace's rate limit, which
-     * must not end a lease. So this method returns true if the read fails, or takes longer than {@code limit}.
-     */
-    boolean mayBeAttached(String id, String key, long revision, Duration limit) {
-        try {
-            Answer response = sender.sendWithin(Call.get(Paths.key(key)), key, limit);
-            return response.ok()
-                    ? response.revision() == revision && response.header(HEADER).equals(id)
-                    : !Problem.isNotFound(response);
-        } catch (AshlarException unread) {
-            return true;
-        }
-    }
-
-    /**
-     * Puts a key with a new lease. After a failure the lease is revoked, so a put with an unknown outcome leaves no
-     * key.
-     */
-    LeasedKey hold(String key, byte[] value, Duration ttl, WriteOptions condition) {
-        Started lease = granted(ttl);
-        try {
-            LeasedKey held = new LeasedKey(
-                    lease, key, put(key, value, condition.lease(lease.id())).revision());
-            if (!held.renewIfLate()) {
-                throw held.lossCause().orElseThrow();
-            }
-            return held;
-        } catch (AshlarException failed) {
-            new Lease("lease " + lease.id(), lease).close();
-            throw failed;
-        }
-    }
-
-    /** Renews the lease of an existing key; empty if it has ended. */
-    Optional<LeasedKey> hold(String id, Entry entry) {
-        return renewed(id)
-                .map(lease -> new LeasedKey(lease, entry.key(), entry.revision()))
-                .filter(LeasedKey::renewIfLate);
     }
 
     private Optional<Answer> renew(String id, Duration attemptLimit) {
@@ -261,7 +163,7 @@ public final class Leases {
     }
 
     private HeldLease held(Started started) {
-        Lease lease = new Lease("lease " + started.id(), started);
+        Lease lease = new Lease(started);
         lease.renewIfLate();
         return new HeldLease(this, started.id(), lease);
     }

@@ -111,12 +111,14 @@ final class Mirror {
         return awaited.isEmpty();
     }
 
-    /** Returns an immutable view, if there is a consistent one that this method has not returned yet. */
+    /** Returns an immutable view without the keys of locks, if there is a consistent one that is new. */
     Optional<SortedMap<String, Entry>> nextView() {
         if (!changed || !isConsistent()) {
             return Optional.empty();
         }
         changed = false;
-        return Optional.of(Collections.unmodifiableSortedMap(new TreeMap<>(entries)));
+        SortedMap<String, Entry> view = new TreeMap<>(entries);
+        view.values().removeIf(LockKeys::isOfLock);
+        return Optional.of(Collections.unmodifiableSortedMap(view));
     }
 }

@@ -171,8 +171,7 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /**
-     * Returns the latest view. This method sends no request. In a keyspace, an entry that has changed since the last
-     * list has no content type.
+     * Returns the latest view. This method sends no request. The view leaves out the keys of locks.
      *
      * @return an immutable map from whole keys to their entries
      * @throws IllegalStateException if the cache has never been {@linkplain #awaitLoaded loaded}

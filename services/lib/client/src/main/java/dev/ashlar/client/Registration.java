@@ -25,15 +25,14 @@ import dev.ashlar.common.error.ErrorCode;
  * PrefixCache members = ashlar.cache("members/");
  * }</pre>
  *
- * <p>Each process needs a key of its own. In a keyspace the key has a lease. In {@code /v1/kv} it has a TTL, and is
- * written again after each third of it, so a full quota ends the registration there. This class is thread-safe.
+ * <p>Each process needs a key of its own. The key has a TTL, which is renewed after each third of it, also at a full
+ * quota. This class is thread-safe.
  *
  * @see AshlarClient#register
  * @since 0.6.0
  */
 public final class Registration implements AutoCloseable {
     private final Sender sender;
-    private final Leases leases;
     private final Supervisor supervisor;
     private final String key;
     private final Duration ttl;
@@ -49,10 +48,9 @@ public final class Registration implements AutoCloseable {
     /** {@link System#nanoTime} before the last request that has restarted the TTL; null while the key is missing. */
     private volatile Long renewedNanos;
 
-    Registration(Sender sender, Leases leases, Supervisor supervisor, String key, String value, Duration ttl) {
+    Registration(Sender sender, Supervisor supervisor, String key, String value, Duration ttl) {
         Paths.key(key);
         this.sender = sender;
-        this.leases = leases;
         this.supervisor = supervisor;
         this.key = key;
         this.ttl = Locks.checked(ttl);
@@ -76,19 +74,10 @@ public final class Registration implements AutoCloseable {
      * Goes on renewing after the TTL has ended by this process's clock, since the stores pause TTLs during an outage.
      */
     private final class Renewals implements Supervisor.Task {
-        private RegisteredKey stored;
+        private final RegisteredKey stored = new RegisteredKey(sender, key, ttl);
 
         @Override
         public void run() throws InterruptedException {
-            if (!isRegistered()) {
-                boolean hasLeases = leases.areServedNow();
-                if (stored == null || hasLeases != stored instanceof RegisteredKey.Leased) {
-                    stored = hasLeases
-                            ? new RegisteredKey.Leased(sender, leases, key, ttl)
-                            : new RegisteredKey.Expiring(sender, key, ttl);
-                    written = null;
-                }
-            }
             while (!supervisor.isClosed()) {
                 if (written != null && nanosToRenewal() <= 0) {
                     renew();
@@ -148,9 +137,7 @@ public final class Registration implements AutoCloseable {
         @Override
         public void cleanUp() {
             try {
-                if (stored != null) {
-                    stored.delete();
-                }
+                stored.delete();
             } catch (AshlarException failed) {
                 Log.get()
                         .log(

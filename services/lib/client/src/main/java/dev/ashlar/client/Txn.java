@@ -93,40 +93,6 @@ public final class Txn {
         return this;
     }
 
-    Txn put(String key, byte[] value, Optional<String> contentType) {
-        return step("put", key, JsonValue.object("value", base64(value), "content_type", contentType.orElse(null)));
-    }
-
-    Txn comparisonsOf(Txn other) {
-        compares.addAll(other.compares);
-        return this;
-    }
-
-    /** Adds the steps that another transaction runs if its comparisons hold. */
-    Txn thenOf(Txn other) {
-        steps.addAll(other.then);
-        return this;
-    }
-
-    /** Adds the steps that another transaction runs if a comparison does not hold. */
-    Txn otherwiseOf(Txn other) {
-        steps.addAll(other.otherwise);
-        return this;
-    }
-
-    /** Whether a step that writes can run after a failed comparison. */
-    boolean writesOtherwise() {
-        return !compares.isEmpty()
-                && otherwise.stream().anyMatch(step -> !step.get("op").equals("get"));
-    }
-
-    List<String> comparedKeys() {
-        return compares.stream()
-                .map(compare -> (String) compare.get("key"))
-                .distinct()
-                .toList();
-    }
-
     private Txn compare(String key, String what, Object value) {
         compares.add(Map.of("key", key, what, value));
         return this;

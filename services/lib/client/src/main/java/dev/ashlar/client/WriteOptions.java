@@ -16,29 +16,22 @@ import dev.ashlar.common.error.ErrorCode;
  */
 public final class WriteOptions {
     /** No condition, no time to live, and the default content type. */
-    public static final WriteOptions NONE =
-            new WriteOptions(Map.of(), Optional.empty(), Optional.empty(), Optional.empty());
+    public static final WriteOptions NONE = new WriteOptions(Map.of(), Optional.empty(), Optional.empty());
 
     private static final String IF_MATCH = "If-Match";
     private static final String IF_NONE_MATCH = "If-None-Match";
     private static final String CONTENT_TYPE = "Content-Type";
     static final String FENCING = "Ashlar-Fencing";
-    static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+    private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
     private final Map<String, String> headers;
     private final Optional<Duration> ttl;
     private final Optional<String> lease;
-    private final Optional<Held> held;
 
-    /** @param keyValue see {@link HeldLock#keyValue} */
-    private record Held(Fence fence, Optional<byte[]> keyValue) {}
-
-    private WriteOptions(
-            Map<String, String> headers, Optional<Duration> ttl, Optional<String> lease, Optional<Held> held) {
+    private WriteOptions(Map<String, String> headers, Optional<Duration> ttl, Optional<String> lease) {
         this.headers = headers;
         this.ttl = ttl;
         this.lease = lease;
-        this.held = held;
     }
 
     /** Applies a put or deletion only if the key has this {@linkplain Entry#revision revision}. */
@@ -57,15 +50,12 @@ public final class WriteOptions {
         return with(IF_NONE_MATCH, "*");
     }
 
-    /**
-     * Gives the key of a put a time to live, from 1 s to 365 days. A keyspace has {@linkplain #lease(String) leases}
-     * instead.
-     */
+    /** Gives the key of a put a time to live, from 1 s to 365 days. */
     public WriteOptions ttl(Duration ttl) {
         if (ttl.toMillis() < Limits.TTL_MS_MIN || ttl.toMillis() > Limits.TTL_MS_MAX) {
             throw wrong("a ttl is 1 s to 365 days, not " + ttl);
         }
-        return new WriteOptions(headers, Optional.of(ttl), lease, held);
+        return new WriteOptions(headers, Optional.of(ttl), lease);
     }
 
     /**
@@ -75,7 +65,7 @@ public final class WriteOptions {
      * {@link #ifAbsent}.
      */
     public WriteOptions lease(String id) {
-        return new WriteOptions(headers, ttl, Optional.of(Leases.canonical(id)), held);
+        return new WriteOptions(headers, ttl, Optional.of(Leases.canonical(id)));
     }
 
     /** Sets the content type of a put, of up to 256 bytes. The default is {@code application/octet-stream}. */
@@ -87,27 +77,26 @@ public final class WriteOptions {
      * Fences a put, deletion or transaction: the cluster refuses it with the code {@code fenced} unless the lock is
      * still held when the write is applied.
      *
-     * <p>In {@code /v1/kv} of a cluster with several shards, the lock and the keys need the same {@code {tag}}. In a
-     * keyspace the write becomes a transaction, of which the fence takes two comparisons, one step and a few hundred
-     * bytes of the 1 MiB for values. There a fenced put cannot have a lease, and an idempotency key cannot be used
-     * again under another lock.
+     * <p>In {@code /v1/kv} of a cluster with several shards, the lock and the keys need the same {@code {tag}}.
      */
     public WriteOptions holding(HeldLock lock) {
-        return holding(new Held(lock.fence(), lock.keyValue()));
+        return fenced(lock.fencing());
     }
 
     /**
      * Fences a write as {@link #holding(HeldLock)} does, with a fence that the lock's holder has passed to this
-     * process. Only the token is compared, so a fence must not outlive its cluster: a new cluster gives out the same
-     * tokens again.
+     * process. Only the token is compared, so a fence must not outlive its cluster or keyspace: a new one gives out
+     * the same tokens again.
      */
     public WriteOptions holding(Fence fence) {
-        return holding(new Held(fence, Optional.empty()));
+        return fenced(Map.of(FENCING, fence.header()));
     }
 
-    private WriteOptions holding(Held lock) {
-        return new WriteOptions(headers, ttl, lease, Optional.of(lock))
-                .with(FENCING, lock.fence().header());
+    private WriteOptions fenced(Map<String, String> fencing) {
+        Map<String, String> changed = new LinkedHashMap<>(headers);
+        changed.remove(Leases.HEADER);
+        changed.putAll(fencing);
+        return new WriteOptions(changed, ttl, lease);
     }
 
     /**
@@ -136,7 +125,7 @@ public final class WriteOptions {
     private WriteOptions with(String name, String value) {
         Map<String, String> changed = new LinkedHashMap<>(headers);
         changed.put(name, value);
-        return new WriteOptions(changed, ttl, lease, held);
+        return new WriteOptions(changed, ttl, lease);
     }
 
     /**
@@ -175,29 +164,8 @@ public final class WriteOptions {
         return ("\"" + revision + "\"").equals(headers.get(IF_MATCH));
     }
 
-    /** A transaction with the condition of this write on a key. */
-    Txn condition(String key) {
-        if (headers.containsKey(IF_MATCH)) {
-            return new Txn()
-                    .ifRevision(key, Long.parseLong(headers.get(IF_MATCH).replace("\"", "")));
-        }
-        return isCreateOnly() ? new Txn().ifAbsent(key) : new Txn();
-    }
-
-    Optional<Fence> fence() {
-        return held.map(Held::fence);
-    }
-
-    Optional<byte[]> lockValue() {
-        return held.flatMap(Held::keyValue);
-    }
-
     Optional<String> contentType() {
         return Optional.ofNullable(headers.get(CONTENT_TYPE));
-    }
-
-    Optional<String> idempotencyKey() {
-        return Optional.ofNullable(headers.get(IDEMPOTENCY_KEY));
     }
 
     Optional<String> lease() {

@@ -132,12 +132,10 @@ class HeldLockTest {
 
     @Test
     void aBriefRefusalDoesNotEndTheWaitForALockInAKeyspace() {
-        store.answers(200, "{\"owner\":\"you\"}", "Ashlar-Lease", "ee", "ETag", "\"3\"")
+        store.refuses(409, "locked")
                 .refuses(401, "unauthenticated")
-                .refuses(404, "not_found")
                 .refuses(403, "forbidden")
-                .answers(201, "{\"id\":\"ff\",\"ttl_ms\":3600000}")
-                .written(8);
+                .answers(200, "{\"fencing_token\":8,\"lease\":\"ff\"}");
 
         try (AshlarClient team = AshlarClient.builder()
                 .endpoints(store.url())

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.client.ScriptedStore.Asked;
@@ -26,15 +27,10 @@ class RegistrationTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration PATIENCE = Duration.ofSeconds(40);
-    private static final String LEASE = "00000000000000ff";
-    private static final String LEASES = "/v1/keyspaces/team/leases";
 
     private final ScriptedStore store = new ScriptedStore()
             .on("PUT", 201, "{\"revision\":1}")
-            .on("GET", 200, "", "ETag", "\"1\"", Leases.HEADER, LEASE)
-            .on("POST", 200, "{\"succeeded\":true,\"results\":[]}")
-            .on("POST " + LEASES, 200, "{\"id\":\"" + LEASE + "\",\"ttl_ms\":2000}")
-            .on("DELETE", 204, "");
+            .on("POST", 200, "{\"succeeded\":true,\"results\":[]}");
     private AshlarClient client;
 
     @AfterEach
@@ -56,7 +52,7 @@ class RegistrationTest {
 
         await().atMost(PATIENCE).until(registration::isRegistered);
         assertThat(store.asked).noneMatch(RegistrationTest::deletes);
-        assertThat(store.served).as("new leases").noneMatch(asked -> asked.uri().equals(LEASES));
+        assertThat(puts()).isEmpty();
         await().atMost(PATIENCE).until(() -> registration.failedRenewals() > 0);
         registration.close();
         assertThat(store.served).anyMatch(RegistrationTest::deletes);
@@ -78,8 +74,24 @@ class RegistrationTest {
         assertThat(store.asked).noneMatch(RegistrationTest::deletes);
     }
 
-    @Test
-    void renewalsHaveTheUpdatedValueAndCannotUndoALaterWrite() {
+    @ParameterizedTest
+    @CsvSource({"false, /v1", "true, /v1/keyspaces/team"})
+    void aRenewalMovesOnlyTheExpiryOfTheLastWrite(boolean inKeyspace, String base) {
+        Registration registration = register(inKeyspace, SECOND);
+        store.on("PUT", 200, "{\"revision\":2}");
+
+        registration.update("second");
+
+        await().atMost(PATIENCE).until(() -> store.served.stream()
+                .anyMatch(asked -> asked.uri().equals(base + "/ttl/members/a?ttl=1000ms")
+                        && asked.header("If-match").equals("\"2\"")));
+        assertThat(puts()).allMatch(put -> put.header("If-match").isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"404, not_found", "403, forbidden", "409, conflict"})
+    void atOlderStoresRenewalsAreWritesThatHaveTheUpdatedValueAndCannotUndoALaterWrite(int status, String code) {
+        store.on("POST /v1/ttl", status, "{\"code\":\"" + code + "\"}");
         Registration registration = register(false, SECOND);
         store.on("PUT", 200, "{\"revision\":2}");
 
@@ -91,7 +103,7 @@ class RegistrationTest {
     }
 
     @Test
-    void aRefusedUpdateIsReportedAndLeavesTheLease() {
+    void aRefusedUpdateIsReportedAndLeavesTheKey() {
         Registration registration = register(true, HOUR);
         store.on("PUT", 507, "{\"code\":\"keyspace_full\"}");
 
@@ -148,7 +160,7 @@ class RegistrationTest {
     }
 
     private static boolean deletes(Asked asked) {
-        return asked.method().equals("DELETE") || asked.uri().endsWith("/txn");
+        return asked.uri().endsWith("/txn");
     }
 
     private static String base64(String text) {

@@ -69,7 +69,7 @@ final class Help {
                     case "kv" -> "to work with keys, use `ashlar get`, `put` and `ls`";
                     case "start", "run", "server" -> "to start a cluster on this machine, use `ashlar dev`";
                     case "apply", "load" -> "to write the keys of a file, use `ashlar import FILE`";
-                    case "session" -> "use `ashlar lease` in a keyspace, or else `ashlar put KEY VALUE --ttl 30s`";
+                    case "session" -> "use `ashlar put KEY VALUE --ttl 30s`, or `ashlar lease` in a keyspace";
                     case "elect", "election" -> "to elect a leader, use a lock: `ashlar lock NAME -- COMMAND`";
                     case "log", "logs", "history" -> "to see what happened, use `ashlar events`";
                     case "cordon" -> "to move all leaderships off a store, use `ashlar drain STORE`";

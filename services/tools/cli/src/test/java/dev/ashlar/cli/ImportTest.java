@@ -242,12 +242,13 @@ class ImportTest {
     }
 
     @Test
-    void aTtlInAKeyspaceIsRefusedBeforeTheFirstWrite() {
-        Ran ran = ashlar(
-                "{\"key\":\"a\",\"text\":\"1\"}\n{\"key\":\"b\",\"text\":\"2\",\"ttl\":\"30s\"}\n", "-k", "team-a");
+    void aTtlGoesIntoAKeyspace() {
+        store.answers(200, ONE);
 
-        assertThat(ran.err()).contains("key b: a key of this keyspace cannot have a ttl", "--skip");
-        assertThat(store.asked).isEmpty();
+        Ran ran = ashlar("{\"key\":\"b\",\"text\":\"2\",\"ttl\":\"30s\"}\n", "-k", "team-a");
+
+        assertThat(ran.exit()).as(ran.err()).isZero();
+        assertThat(store.asked.getLast().body()).contains("\"ttl\":\"30s\"");
     }
 
     @Test

@@ -42,24 +42,17 @@ class LockFenceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"put a 1", "del a", "txn --put a=1"})
-    void aWriteInTheKeyspaceOfTheLockComparesItsKey(String command) {
-        underLock("team", command + " -k team");
+    @ValueSource(strings = {"put a 1", "del a", "txn --put a=1", "txn -", "import -", "put a 1 --lease ff"})
+    void aWriteInTheKeyspaceOfTheLockIsFenced(String command) {
+        Ran fenced = underLock("team", command + " -k team");
 
-        assertThat(store.asked.getFirst().uri()).isEqualTo("/v1/keyspaces/team/txn");
-        assertThat(store.asked.getFirst().body()).contains("\"jöb.lock\"", "\"revision\":7");
+        assertThat(fenced.exit()).as(fenced.err()).isEqualTo(3);
+        assertThat(store.asked.getFirst().uri()).startsWith("/v1/keyspaces/team/");
+        assertThat(store.asked.getFirst().header("Ashlar-fencing")).isEqualTo(FENCE);
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "'', del a --prefix",
-        "'', put a 1 -k team",
-        "team, put a 1",
-        "team, put a 1 -k other",
-        "team, put a 1 -k team --lease ff",
-        "team, txn - -k team",
-        "team, import - -k team"
-    })
+    @CsvSource({"'', del a --prefix", "'', put a 1 -k team", "team, put a 1", "team, put a 1 -k other"})
     void aWriteThatCannotBeFencedNeedsTheOption(String keyspace, String command) {
         Ran refused = underLock(keyspace, command);
 
@@ -70,29 +63,13 @@ class LockFenceTest {
         assertThat(store.asked).hasSize(1);
     }
 
-    @ParameterizedTest
-    @CsvSource({"7, 1", "8, 3", ", 3"})
-    void aTransactionInAKeyspaceTellsALostLockFromAFailedCondition(Integer lockRevision, int exit) {
-        try (FakeStore team = new FakeStore().answers(200, "{\"succeeded\":false,\"revision\":9}")) {
-            if (lockRevision == null) {
-                team.refuses(404, "not_found", "there is no such key");
-            } else {
-                team.answers(200, "owner", "ETag", "\"" + lockRevision + "\"", "Ashlar-Revision", "" + lockRevision);
-            }
-
-            Ran ran = underLock(team, "team", "txn --if-absent a --put a=1 -k team");
-
-            assertThat(ran.exit()).as(ran.err()).isEqualTo(exit);
-            assertThat(team.asked.getLast().uri()).startsWith("/v1/keyspaces/team/kv/");
-        }
-    }
-
     @Test
-    void theEditOfAKeyWithALeaseIsRefusedBeforeTheEditorStarts() {
-        try (FakeStore team = new FakeStore().answers(200, "1", "ETag", "\"2\"", "Ashlar-Lease", "ff")) {
-            Ran ran = underLock(team, "team", "edit a -k team");
+    void aTransactionInAKeyspaceTellsALostLockFromAFailedCondition() {
+        try (FakeStore team = new FakeStore().answers(200, "{\"succeeded\":false,\"revision\":9}")) {
+            String txn = "txn --if-absent a --put a=1 -k team";
 
-            assertThat(ran.err()).contains("cannot fence", "--no-fence");
+            assertThat(underLock(team, "team", txn).exit()).isEqualTo(1);
+            assertThat(underLock("team", txn).exit()).isEqualTo(3);
         }
     }
 

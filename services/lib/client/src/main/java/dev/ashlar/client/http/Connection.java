@@ -33,7 +33,7 @@ public record Connection(
     public static final String DEFAULT_KEYSPACE = "default";
 
     private static final Pattern KEYSPACE = Pattern.compile("[a-z]([-a-z0-9]{0,61}[a-z0-9])?");
-    private static final Pattern FOR_KEYS = Pattern.compile("/v1/(kv|txn|batch|watch|history|locks|leases)([/?]|$)");
+    private static final Pattern FOR_KEYS = Pattern.compile("/v1/(kv|ttl|txn|batch|watch|history|locks|leases)([/?]|$)");
 
     public Connection {
         endpoints = List.copyOf(endpoints);
@@ -93,10 +93,6 @@ public record Connection(
      * keyspace.
      */
     String target(String path) {
-        // With one shard, the keyspace default has the keys of /v1/kv, and so shares their locks.
-        if (keyspace.equals(Optional.of(DEFAULT_KEYSPACE)) && path.startsWith("/v1/locks/")) {
-            return path;
-        }
         return keyspace.isPresent() && FOR_KEYS.matcher(path).lookingAt()
                 ? "/v1/keyspaces/" + keyspace.get() + path.substring("/v1".length())
                 : path;

@@ -14,6 +14,9 @@ import dev.ashlar.common.error.ErrorCode;
 public record LockRequests(String name, String owner, String ttl) {
     private static final long SLICE_MS_MIN = 100;
     private static final long SLICE_MS_MAX = 30_000;
+    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
+    private static final Map<String, String> KEEPING_PLACE =
+            Map.of("Content-Type", "application/json", "Ashlar-Keep-Place", "true");
 
     /** Sends a call, and returns the response whatever its status. */
     public interface Exchange<E extends Exception> {
@@ -28,55 +31,44 @@ public record LockRequests(String name, String owner, String ttl) {
         return response;
     }
 
-    /** The grace period of the wait for a lock. */
-    public static Grace grace(Duration wait, Duration timeout) {
-        return new Grace(wait.compareTo(timeout) < 0 ? wait : timeout);
-    }
-
     /**
      * Waits for the lock, and returns the last response, which is {@link #decided}. Each request waits for only a slice
      * of the time, so that a frozen store can be distinguished from a store that waits for the lock. The slice also
      * fits the shorter attempt that follows a frozen store.
      *
      * @param timeout of one call
+     * @param asksAgain whether the owner keeps its place in a keyspace's queue after the wait, as between the slices
      */
-    public <E extends Exception> Answer await(Duration wait, Duration timeout, Exchange<E> exchange) throws E {
-        long sliceMs = sliceMs(timeout);
+    public <E extends Exception> Answer await(Duration wait, Duration timeout, boolean asksAgain, Exchange<E> exchange)
+            throws E {
+        long sliceMs = Math.min(SLICE_MS_MAX, Math.max(SLICE_MS_MIN, timeout.toMillis() / 6));
         long startNanos = System.nanoTime();
-        Grace grace = grace(wait, timeout);
+        Grace grace = new Grace(wait.compareTo(timeout) < 0 ? wait : timeout);
         while (true) {
             long leftMs =
                     Math.max(0, wait.minusNanos(System.nanoTime() - startNanos).toMillis());
-            Answer response = grace.retry(() -> decided(exchange.send(acquire(Math.min(sliceMs, leftMs)))));
+            Call slice = acquire(Math.min(sliceMs, leftMs), asksAgain || leftMs > sliceMs);
+            Answer response = grace.retry(() -> decided(exchange.send(slice)));
             if (response.ok() || leftMs <= sliceMs) {
                 return response;
             }
         }
     }
 
-    /** How long one request may wait at a store, given the timeout of a call. */
-    public static long sliceMs(Duration timeout) {
-        return Math.min(SLICE_MS_MAX, Math.max(SLICE_MS_MIN, timeout.toMillis() / 6));
-    }
-
     /** Renews the lock. If the lock has expired and is free, this acquires it under a new token. */
     public Call renew() {
-        return acquire(0);
+        return acquire(0, false);
     }
 
     public Call release() {
-        return call("DELETE", Map.of("owner", owner));
+        return call("DELETE", JSON, Map.of("owner", owner));
     }
 
-    private Call acquire(long waitMs) {
-        return call("POST", Map.of("owner", owner, "ttl", ttl, "wait", waitMs + "ms"));
+    private Call acquire(long waitMs, boolean keepsPlace) {
+        return call("POST", keepsPlace ? KEEPING_PLACE : JSON, Map.of("owner", owner, "ttl", ttl, "wait", waitMs + "ms"));
     }
 
-    private Call call(String method, Map<String, String> body) {
-        return new Call(
-                method,
-                Paths.lock(name),
-                Map.of("Content-Type", "application/json"),
-                Optional.of(Utf8.bytes(JsonValue.line(body))));
+    private Call call(String method, Map<String, String> headers, Map<String, String> body) {
+        return new Call(method, Paths.lock(name), headers, Optional.of(Utf8.bytes(JsonValue.line(body))));
     }
 }

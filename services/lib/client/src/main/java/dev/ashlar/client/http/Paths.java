@@ -22,6 +22,11 @@ public final class Paths {
         return "/v1/kv/" + name("a key", key);
     }
 
+    /** The path at which a key's TTL is renewed. */
+    public static String ttl(String key) {
+        return "/v1/ttl/" + name("a key", key);
+    }
+
     /** The path of a lock. */
     public static String lock(String name) {
         return "/v1/locks/" + name("the name of a lock", name);

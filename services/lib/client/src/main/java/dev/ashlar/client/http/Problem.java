@@ -1,6 +1,7 @@
 package dev.ashlar.client.http;
 
 import java.io.IOException;
+import java.util.List;
 
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.error.PreconditionFailedException;
@@ -16,6 +17,12 @@ public record Problem(String code, String detail, int status) {
      * a missing key has too.
      */
     private static final String NO_ROUTE = "there is nothing at this address";
+
+    /** How the details begin with which a store of 0.7.0 refuses calls in a keyspace. Their advice is outdated. */
+    private static final List<String> NOT_IN_OLD_KEYSPACES = List.of(
+            "locks and fencing tokens of the HTTP API belong to no keyspace",
+            "a key in this keyspace cannot have a ttl",
+            "the HTTP API has no history of this keyspace");
 
     /**
      * Whether a response says that a key or a lock does not exist. False for the 404 of a server that does not know the
@@ -57,6 +64,10 @@ public record Problem(String code, String detail, int status) {
                         answer.from()
                                 + " does not know this request. Is it the right address? The server may also be older than this client.",
                         answer.status());
+            }
+            if (NOT_IN_OLD_KEYSPACES.stream().anyMatch(detail::startsWith)) {
+                detail = answer.from() + " is older than 0.8.0, and serves no locks, fences, TTLs or history in a"
+                        + " keyspace. Nothing was changed; upgrade the stores, and run `ashlar finalize`";
             }
             if (!code.isBlank()) {
                 return new Problem(

@@ -20,7 +20,7 @@ class LockRequestsTest {
     void theWaitFitsTheAttemptAfterAFrozenStore(long timeoutMs) throws IOException {
         List<String> waits = new ArrayList<>();
 
-        new LockRequests("l", "me", "30s").await(Duration.ofHours(1), Duration.ofMillis(timeoutMs), call -> {
+        new LockRequests("l", "me", "30s").await(Duration.ofHours(1), Duration.ofMillis(timeoutMs), false, call -> {
             waits.add(JsonValue.parse(call.body().orElseThrow()).path("wait").asText());
             return new Answer(
                     URI.create("http://store"), 200, HttpHeaders.of(Map.of(), (name, value) -> true), new byte[0]);

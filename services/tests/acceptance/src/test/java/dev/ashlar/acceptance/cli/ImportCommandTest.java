@@ -90,15 +90,15 @@ class ImportCommandTest {
     }
 
     @Test
-    void anExportGoesIntoAKeyspaceWithoutItsTimedKeys() {
+    void anExportGoesIntoAKeyspaceWithItsTtls() {
         ashlar.ok("put copy/a 1 --content-type a/b");
         ashlar.ok("put copy/timed 2 --ttl 1h");
         Shell export = team.reading(ashlar.ok("export copy/"));
 
-        assertThat(export.ends(3, "import -")).contains("cannot have a ttl");
-        export.ok("import - --skip");
+        export.ok("import -");
 
-        assertThat(team.ok("export")).isEqualTo(ashlar.ok("export copy/a"));
+        assertThat(team.ok("export copy/a")).isEqualTo(ashlar.ok("export copy/a"));
+        assertThat(team.ok("get copy/timed --ttl")).matches("3\\d{3}s");
     }
 
     @Test

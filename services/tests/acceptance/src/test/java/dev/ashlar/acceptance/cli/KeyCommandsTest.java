@@ -20,7 +20,7 @@ import dev.ashlar.acceptance.cluster.SharedCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The options of the commands for keys, on {@code /v1/kv} with one shard and with several, and in a keyspace. */
+/** The options of the commands for keys, on {@code /v1/kv} with one shard and with several, and in keyspaces. */
 class KeyCommandsTest {
     @RegisterExtension
     static final SharedCluster SHARED = SharedCluster.ONE_SHARD;
@@ -28,14 +28,12 @@ class KeyCommandsTest {
     @RegisterExtension
     static final SharedCluster SHARDED = SharedCluster.ONE_STORE;
 
-    static Stream<Named<Shell>> keyTables() {
+    static Stream<Named<Shell>> everywhere() {
         return Stream.of(
                 Named.of("one shard", Shell.of(SHARED.cluster())),
-                Named.of("three shards", Shell.of(SHARDED.cluster())));
-    }
-
-    static Stream<Named<Shell>> everywhere() {
-        return Stream.concat(keyTables(), Stream.of(Named.of("a keyspace", inNewKeyspace())));
+                Named.of("three shards", Shell.of(SHARDED.cluster())),
+                Named.of("default beside three shards", Shell.of(SHARDED.cluster()).with("ASHLAR_KEYSPACE", "default")),
+                Named.of("a keyspace", inNewKeyspace()));
     }
 
     private static Shell inNewKeyspace() {
@@ -136,7 +134,7 @@ class KeyCommandsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("keyTables")
+    @MethodSource("everywhere")
     void historyAndTtl(Shell ashlar) {
         ashlar.ok("put past/a 1 --ttl 1h");
         assertThat(ashlar.ok("get past/a --ttl")).matches("3\\d{3}s");
@@ -152,7 +150,7 @@ class KeyCommandsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("keyTables")
+    @MethodSource("everywhere")
     void locksAndFencing(Shell ashlar) {
         long token = Http.parse(ashlar.ok("lock {f}lock --owner me --ttl 1h -o json"))
                 .path("fencing_token")
@@ -163,9 +161,18 @@ class KeyCommandsTest {
         assertThat(ashlar.ok("locks {f}")).containsPattern("\\{f}lock +me ");
         assertThat(ashlar.ends(3, "lock {f}lock --owner you --wait 100ms")).contains("held by 'me'");
         ashlar.ok(write);
+        assertThat(ashlar.ok("lock {f}lock --owner me --ttl 1h")).isEqualTo("{f}lock renewed, fencing token " + token);
+        Shell fenced = ashlar.with("ASHLAR_FENCING", "{f}lock=" + token)
+                .with("ASHLAR_LOCK_KEYSPACE", ashlar.environment().getOrDefault("ASHLAR_KEYSPACE", ""))
+                .reading("b=1");
+        fenced.ok("put {f}a 2 --ttl 1h");
+        fenced.ok("import - --format env --prefix {f}");
 
         ashlar.ok("lock {f}lock --owner me --release");
         assertThat(ashlar.ends(3, write)).contains("fenced");
+        assertThat(fenced.ends(3, "put {f}a 3")).contains("fenced");
+        assertThat(fenced.ends(3, "import - --format env --prefix {f}")).contains("fenced");
+        ashlar.ends(1, "lock {f}lock --who");
     }
 
     @Test

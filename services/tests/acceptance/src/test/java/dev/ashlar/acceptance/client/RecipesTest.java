@@ -70,6 +70,9 @@ class RecipesTest {
     private static final String KEYSPACE = "team";
     private static final List<String> SCOPES = List.of(Contender.KV, KEYSPACE);
 
+    /** The keyspace {@code default} has the keys of {@code /v1/kv}, so no test uses both at the same time. */
+    private static final List<String> WITH_DEFAULT = List.of(Contender.KV, "default", KEYSPACE);
+
     /** So long that only a release can end a hold during a test. */
     private static final Duration HOUR = Duration.ofHours(1);
 
@@ -101,7 +104,7 @@ class RecipesTest {
     }
 
     @ParameterizedTest
-    @FieldSource("SCOPES")
+    @FieldSource("WITH_DEFAULT")
     void aLockFencesPutsDeletionsAndTransactions(String scope) {
         AshlarClient client = client(scope);
         HeldLock lock = client.lock("job", HOUR, Duration.ZERO).orElseThrow();
@@ -127,15 +130,17 @@ class RecipesTest {
         assertThat(client.txn(new Txn().ifAbsent("job").otherwise().get("job"), held)
                         .steps())
                 .hasSize(1);
-        TxnResult failed = client.txn(otherwise, held.idempotencyKey("once"));
+        TxnResult failed = client.txn(otherwise, held.idempotencyKey("once-" + scope));
         assertThat(failed.succeeded()).isFalse();
         assertThat(failed.entry("job").map(Entry::text)).contains("1");
         assertThat(client.delete("job", held.ifRevision(first.revision()))).isPresent();
         assertThat(client.delete("job", held)).isEmpty();
-        assertThat(client.txn(otherwise, held.idempotencyKey("once")).steps().getFirst())
+        assertThat(client.txn(otherwise, held.idempotencyKey("once-" + scope)).steps().getFirst())
                 .isEqualTo(failed.steps().getFirst());
         assertThat(client.get("log").map(Entry::text)).contains("else");
         client.put("log", "kept", WriteOptions.NONE.holding(lock.fence()));
+        client.put("timed", "1", held.ttl(HOUR));
+        assertThat(client.timeToLive("timed")).isPresent();
 
         assertThat(lock.release()).isTrue();
         try (HeldLock next = client.lock("job", HOUR, Duration.ZERO).orElseThrow()) {
@@ -150,7 +155,7 @@ class RecipesTest {
     }
 
     @ParameterizedTest
-    @FieldSource("SCOPES")
+    @FieldSource("WITH_DEFAULT")
     void anOldHandleLeavesTheNextHoldOfItsOwnerAlone(String scope) {
         AshlarClient client = client(scope);
         List<HeldLock> handles = new ArrayList<>();
@@ -200,6 +205,42 @@ class RecipesTest {
     }
 
     @Test
+    void aHoldOfADeletedKeyspaceFencesNothingInItsSuccessor() {
+        Http http = new Http(cluster.stores().getFirst().ports().url(), "");
+        AshlarClient client = Contender.builder(cluster.stores().getFirst().ports().url(), "twice")
+                .toLeaders(false)
+                .build();
+        clients.add(client);
+        http.send("PUT", "/v1/keyspaces/twice", "").is(200);
+        HeldLock old = client.lock("job", "pod-1", HOUR, Duration.ZERO).orElseThrow();
+        http.send("DELETE", "/v1/keyspaces/twice", "").is(204);
+        http.send("PUT", "/v1/keyspaces/twice", "").is(200);
+
+        HeldLock next = client.lock("job", "pod-1", HOUR, Duration.ZERO).orElseThrow();
+
+        assertThat(next.fencingToken()).isEqualTo(old.fencingToken());
+        assertThat(codeOf(() -> client.put("log", "late", WriteOptions.NONE.holding(old))))
+                .isEqualTo("fenced");
+        assertThat(old.renew()).isFalse();
+    }
+
+    @ParameterizedTest
+    @FieldSource("WITH_DEFAULT")
+    void aLockIsNoMemberOfARegistry(String scope) {
+        AshlarClient client = client(scope);
+        client.register("pods/a", "a:80", HOUR);
+        PrefixCache following = client.cache("pods/");
+        awaitKeys(following, "pods/a");
+
+        try (var _ = client.lock("pods/leader", HOUR, Duration.ZERO).orElseThrow()) {
+            client.register("pods/b", "b:80", HOUR);
+
+            awaitKeys(following, "pods/a", "pods/b");
+            awaitKeys(client.cache("pods/"), "pods/a", "pods/b");
+        }
+    }
+
+    @Test
     void theCommandLineLocksInAKeyspace() {
         assertThat(ashlar(0, "lock cli --owner alice --ttl 1h")).startsWith("cli acquired, fencing token ");
         assertThat(ashlar(0, "lock cli --owner alice --ttl 1h")).startsWith("cli renewed, fencing token ");
@@ -215,7 +256,7 @@ class RecipesTest {
     }
 
     @ParameterizedTest
-    @FieldSource("SCOPES")
+    @FieldSource("WITH_DEFAULT")
     void anElectionOutlivesAnErrorOfItsListenerWhichMayCloseTheClient(String scope) {
         AshlarClient client = client(scope);
         AshlarClient observer = client(scope);
@@ -239,7 +280,7 @@ class RecipesTest {
     }
 
     @ParameterizedTest
-    @FieldSource("SCOPES")
+    @FieldSource("WITH_DEFAULT")
     void aLeaderHandsOverWhenItShutsDownOrResigns(String scope) throws InterruptedException {
         BlockingQueue<String> events = new LinkedBlockingQueue<>();
         AshlarClient leaving = client(scope);
@@ -261,7 +302,7 @@ class RecipesTest {
     }
 
     @ParameterizedTest
-    @FieldSource("SCOPES")
+    @FieldSource("WITH_DEFAULT")
     void aRegistrationReturnsAfterADeletionAndEndsWhenItIsClosed(String scope) {
         AshlarClient client = client(scope);
         Registration lasting = client.register("services/a", "a:80", HOUR);
@@ -281,7 +322,7 @@ class RecipesTest {
     }
 
     @ParameterizedTest
-    @FieldSource("SCOPES")
+    @FieldSource("WITH_DEFAULT")
     void anUpdateOverwritesTheKeyOfARegistration(String scope) throws InterruptedException {
         AshlarClient client = client(scope);
         try (Watch watch = client.watchKey("updated")) {
@@ -294,34 +335,41 @@ class RecipesTest {
             assertThat(client.timeToLive("updated")).isPresent();
             registration.close();
             assertThat(client.get("updated")).isEmpty();
+            assertThat(client.history("updated", 3))
+                    .extracting(item -> item.entry().map(Entry::text).orElse("deleted"))
+                    .containsExactly("deleted", "ready", "starting");
         }
     }
 
-    @Test
-    void aFullQuotaEndsARegistrationOnlyOutsideAKeyspace() {
-        Registration plain = client(Contender.KV).register("quota", "a:80", SHORT);
-        Registration leased = client(KEYSPACE).register("quota", "a:80", HOUR);
-        cluster.await("the registrations", () -> plain.isRegistered() && leased.isRegistered());
+    @ParameterizedTest
+    @FieldSource("WITH_DEFAULT")
+    void aFullQuotaRefusesAnUpdateButNoRenewal(String scope) {
+        AshlarClient client = client(scope);
+        Duration ttl = Duration.ofSeconds(9);
+        Registration registration = client.register("quota", "a:80", ttl);
+        cluster.await("the registration", registration::isRegistered);
 
         try {
             setLimits("?quota_bytes=1");
-            leased.update("b:80");
+            registration.update("b:80");
 
-            for (Registration each : List.of(plain, leased)) {
-                cluster.await("the refusal", () -> each.failure()
-                        .filter(failure -> failure.toString().contains("keyspace_full"))
-                        .isPresent());
-            }
-            AshlarClient observer = client(Contender.KV);
-            cluster.await("the key to expire", () -> observer.get("quota").isEmpty());
-            assertThat(textOf(client(KEYSPACE), "quota")).isEqualTo("a:80");
+            cluster.await("the refusal", () -> registration
+                    .failure()
+                    .filter(failure -> failure.toString().contains("keyspace_full"))
+                    .isPresent());
+            Duration[] left = {ttl};
+            cluster.await("a renewal", () -> {
+                Duration before = left[0];
+                left[0] = client.timeToLive("quota").orElseThrow();
+                return left[0].compareTo(before) > 0;
+            });
+            assertThat(textOf(client, "quota")).isEqualTo("a:80");
         } finally {
             setLimits("?quota_bytes=0");
         }
 
-        cluster.await(
-                "the recovery", () -> plain.isRegistered() && leased.failure().isEmpty());
-        assertThat(textOf(client(KEYSPACE), "quota")).isEqualTo("b:80");
+        cluster.await("the recovery", () -> registration.failure().isEmpty());
+        assertThat(textOf(client, "quota")).isEqualTo("b:80");
     }
 
     @Test

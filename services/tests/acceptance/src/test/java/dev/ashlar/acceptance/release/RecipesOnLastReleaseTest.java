@@ -13,13 +13,17 @@ import dev.ashlar.acceptance.cluster.Http;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.Settings;
 import dev.ashlar.client.AshlarClient;
+import dev.ashlar.client.Fence;
 import dev.ashlar.client.HeldLock;
+import dev.ashlar.client.Registration;
+import dev.ashlar.client.WriteOptions;
 import dev.ashlar.launch.Programs;
 
 import static dev.ashlar.acceptance.release.MixedCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
-/** An application may get the new Java client before its cluster is upgraded. */
+/** An application may get the new Java client before its cluster is upgraded, unless it names a keyspace. */
 class RecipesOnLastReleaseTest {
     @Test
     @Tag("release")
@@ -42,13 +46,33 @@ class RecipesOnLastReleaseTest {
             try (Application kv = new Application("kv", AshlarClient.builder().endpoints(url))) {
                 kv.configure("first");
             }
-            for (String keyspace : List.of("default", "team")) {
-                try (Application application = new Application(
-                        keyspace, AshlarClient.builder().endpoints(url).keyspace(keyspace))) {
-                    application.configure("first");
-                }
-            }
+            checkRenewalsByPuts(cluster, url);
+            checkAdviceInAKeyspace(cluster, url);
             checkExpiredHandles(cluster, url);
+        }
+    }
+
+    private static void checkRenewalsByPuts(LocalCluster cluster, String url) {
+        try (AshlarClient client = AshlarClient.builder().endpoints(url).build()) {
+            Registration registration = client.register("renewed", "a:80", Duration.ofSeconds(3));
+
+            cluster.await("two renewals", () -> client.history("renewed", 3).size() == 3);
+            cluster.await("the registration", registration::isRegistered);
+        }
+    }
+
+    private static void checkAdviceInAKeyspace(LocalCluster cluster, String url) {
+        try (AshlarClient team = AshlarClient.builder().endpoints(url).keyspace("team").build()) {
+            Registration registration = team.register("member", "", Duration.ofHours(1));
+            cluster.await("the refusal", () -> registration.failure().isPresent());
+
+            assertThat(List.of(
+                            registration.failure().orElseThrow(),
+                            catchThrowable(() -> lock(team, Duration.ofHours(1))),
+                            catchThrowable(() -> team.put("a", "1", WriteOptions.NONE.holding(new Fence("job", 1)))),
+                            catchThrowable(() -> team.history("a", 1))))
+                    .allSatisfy(refusal ->
+                            assertThat(refusal).hasMessageContainingAll("upgrade the stores", "ashlar finalize"));
         }
     }
 

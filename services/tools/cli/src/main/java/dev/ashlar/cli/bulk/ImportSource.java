@@ -44,7 +44,6 @@ public final class ImportSource implements AutoCloseable {
     private final Format format;
     private final String prefix;
     private final boolean allowsEmpty;
-    private boolean allowsTtl = true;
 
     private ImportSource(Path path, boolean temporary, Format format, Given given) {
         this.path = path;
@@ -166,14 +165,6 @@ public final class ImportSource implements AutoCloseable {
     }
 
     /**
-     * Treats input keys with a TTL as invalid, which fails the import unless {@code --skip} is given. Used for every
-     * keyspace other than {@code default}, since batch writes to those keyspaces do not support TTLs.
-     */
-    public void rejectTtls() {
-        allowsTtl = false;
-    }
-
-    /**
      * Whether the input is in a JSON export format of Ashlar, etcd or Consul. Exported keys already include their
      * prefix, such as {@code app/}, so they need no {@code --prefix}.
      */
@@ -188,7 +179,7 @@ public final class ImportSource implements AutoCloseable {
      * @throws IOException when the input as a whole is unusable: unreadable, of unknown format, empty or incomplete
      */
     public Items read(Sink sink) throws IOException, InterruptedException {
-        Items items = new Items(prefix, allowsTtl, sink);
+        Items items = new Items(prefix, sink);
         boolean complete = false;
         if (format == Format.FOLDER) {
             Folder.read(path, items);

@@ -22,15 +22,13 @@ public final class Items {
     private record Omission(String noun, String reason) {}
 
     private final String prefix;
-    private final boolean allowsTtl;
     private final ImportSource.Sink sink;
     private final List<String> errors = new ArrayList<>();
     private final Map<Omission, Long> omissions = new LinkedHashMap<>();
     private long valid;
     private long invalid;
 
-    Items(String prefix, boolean allowsTtl, ImportSource.Sink sink) {
-        this.allowsTtl = allowsTtl;
+    Items(String prefix, ImportSource.Sink sink) {
         this.prefix = prefix;
         this.sink = sink;
     }
@@ -86,8 +84,6 @@ public final class Items {
             reject(place, key, "the key has an unpaired surrogate");
         } else if (value.length > Limits.VALUE_BYTES_MAX) {
             rejectSize(place, key, value.length);
-        } else if (!allowsTtl && fields.get("ttl") != null) {
-            reject(place, key, "a key of this keyspace cannot have a ttl");
         } else {
             Map<String, Object> all = new LinkedHashMap<>();
             all.put("op", "put");

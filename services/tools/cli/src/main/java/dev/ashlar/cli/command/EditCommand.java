@@ -68,9 +68,6 @@ public final class EditCommand implements Command {
                         "the value is not text. Write it into a file with `ashlar get`, and back with `ashlar put KEY"
                                 + " @FILE`.");
             }
-            if (keepsExpiry && !stored.header("Ashlar-Lease").isEmpty()) {
-                LockFence.refuse(root, given, "the edit of a key with a lease");
-            }
             Path file = Files.createTempFile("ashlar-", "-" + fileName(key));
             Files.write(file, old);
             runEditor(root, file);

@@ -29,7 +29,9 @@ public final class HistoryCommand implements Command {
     @Override
     public Syntax syntax() {
         return new Syntax("history", "Show the latest changes of a key, or one of its earlier values.")
-                .description("The cluster keeps the changes of the last hour, or fewer under a heavy write load.")
+                .description(
+                        "The cluster keeps the changes of the last hour, or fewer under a heavy write load. A keyspace"
+                                + " keeps those since its last compaction.")
                 .argument("KEY", "The key; it may have been deleted.")
                 .flag("--deleted", "List the keys that begin with KEY and were deleted.")
                 .option("--limit", "N", "Only the newest N changes, at most " + Limits.KEY_CHANGES_MAX + ".")
@@ -174,7 +176,8 @@ public final class HistoryCommand implements Command {
         }
     }
 
+    /** A keyspace has no time for the changes before data format 5. */
     private static String time(JsonValue ms) {
-        return TIME.format(Instant.ofEpochMilli(ms.asLong()));
+        return ms.asLong() == 0 ? "-" : TIME.format(Instant.ofEpochMilli(ms.asLong()));
     }
 }

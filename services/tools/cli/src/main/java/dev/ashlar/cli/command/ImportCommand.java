@@ -111,9 +111,6 @@ public final class ImportCommand implements Command {
             checkPruneOptions();
         }
         try (ImportSource source = ImportSource.open(given, root.terminal().in())) {
-            if (!root.keyspace().equals("default")) {
-                source.rejectTtls();
-            }
             validate(source, given.has("--allow-empty"));
             if (given.has("--check")) {
                 warn(ImportSource.name(given) + " can be imported; nothing was written");
@@ -122,7 +119,7 @@ public final class ImportCommand implements Command {
             if (prune || dryRun) {
                 comparison.run(root.stores(), prune ? prefix : null, KeyPages.Allowed.by(given), this::plan);
             }
-            return dryRun ? printPlan() : write(source, LockFence.stores(root, given, "an import"));
+            return dryRun ? printPlan() : write(source, LockFence.stores(root, given));
         } catch (IOException failed) {
             throw new CliException(
                     ExitCode.REFUSED,

@@ -6,7 +6,6 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 
 import dev.ashlar.cli.CliException;
@@ -54,9 +53,9 @@ public final class LockCommand implements Command {
                         "With a COMMAND the lock is renewed while the command runs, and released when it exits; the exit code is"
                                 + " the command's, or 3 in place of 0 if the command was ended for a lost lock.",
                         "The command's `ashlar put`, `del`, `edit`, `txn` and `import` are refused once the lock is lost, unless they have --no-fence. With several shards, the lock and the keys need the same {tag}. Other programs send ASHLAR_FENCING as the header Ashlar-Fencing.",
-                        "In a keyspace the lock is the key NAME.lock with a lease, and a renewal keeps its first TTL.",
+                        "In a keyspace, waiters are served in order, also those of `etcdctl lock`, and a renewal never shortens the TTL.",
                         "If the lock is lost or cannot be renewed for two thirds of its TTL, or if ashlar itself is terminated, the command and its child processes get SIGTERM, and SIGKILL a sixth of the TTL later.")
-                .argument("NAME", "The lock: any name of 1 to 1024 bytes of UTF-8.")
+                .argument("NAME", "The lock: 1 to 1024 bytes of UTF-8, or to 1007 in a keyspace.")
                 .rest("COMMAND", "What to run, after --.")
                 .option(
                         "--owner",
@@ -119,10 +118,6 @@ public final class LockCommand implements Command {
         return command.isEmpty() ? printAcquired(held) : run(who);
     }
 
-    private Optional<KeyspaceLock> inKeyspace() {
-        return root.namedKeyspace().map(_ -> new KeyspaceLock(root.client(), name));
-    }
-
     private Integer printAcquired(JsonValue held) {
         PrintStream out = root.terminal().out();
         out.println(
@@ -135,10 +130,7 @@ public final class LockCommand implements Command {
     }
 
     private Integer printHolder() throws InterruptedException {
-        Optional<KeyspaceLock> keyed = inKeyspace();
-        JsonValue holder = keyed.isPresent()
-                ? keyed.get().holder()
-                : JsonValue.of(root.stores().ask(Call.get(Paths.lock(name))));
+        JsonValue holder = JsonValue.of(root.stores().ask(Call.get(Paths.lock(name))));
         root.terminal()
                 .out()
                 .println(
@@ -155,12 +147,8 @@ public final class LockCommand implements Command {
 
     private JsonValue acquire(String who) throws InterruptedException {
         Duration waitLimit = Duration.ofMillis(Durations.parseMs("--wait", wait, 0, Limits.TTL_MS_MAX));
-        Optional<KeyspaceLock> keyed = inKeyspace();
-        if (keyed.isPresent()) {
-            return keyed.get().acquire(who, Duration.ofMillis(ttlMs), waitLimit);
-        }
         Answer response = new LockRequests(name, who, ttl)
-                .await(waitLimit, Duration.ofMillis(root.timeoutMs()), root.stores()::send);
+                .await(waitLimit, Duration.ofMillis(root.timeoutMs()), false, root.stores()::send);
         if (!response.ok()) {
             throw Problem.of(response);
         }
@@ -168,11 +156,6 @@ public final class LockCommand implements Command {
     }
 
     private void release(String who) throws InterruptedException {
-        Optional<KeyspaceLock> keyed = inKeyspace();
-        if (keyed.isPresent()) {
-            keyed.get().release(who);
-            return;
-        }
         Answer response = root.stores().send(new LockRequests(name, who, ttl).release());
         // If an earlier attempt of this release request got no response, it may have released the lock already, so the
         // failure of the retry is not an error.

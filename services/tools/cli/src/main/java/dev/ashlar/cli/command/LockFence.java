@@ -9,29 +9,23 @@ import dev.ashlar.cli.Session;
 import dev.ashlar.client.Fence;
 import dev.ashlar.client.HeldLock;
 import dev.ashlar.client.WriteOptions;
-import dev.ashlar.client.error.AshlarException;
-import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
-import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.Connection;
-import dev.ashlar.client.http.Paths;
-import dev.ashlar.client.http.Problem;
-import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.syntax.Given;
 
 /**
  * The fence that {@code ashlar lock} passes to its command in the environment, and that the writing commands send. A
  * write is fenced or refused, unless the user gives {@code --no-fence}. A write has one fence, so of nested locks the
  * innermost counts. Another shard or cluster does not have the lock, and so refuses the write itself.
- *
- * @param isKey whether the lock is a key of a keyspace, which only a transaction can compare
  */
-record LockFence(Fence fence, boolean isKey) {
+final class LockFence {
     static final String OPTION = "--no-fence";
     static final String HELP = "Under `ashlar lock`: write even if the lock is lost.";
 
     private static final String FENCING = "ASHLAR_FENCING";
     private static final String KEYSPACE = "ASHLAR_LOCK_KEYSPACE";
+
+    private LockFence() {}
 
     /** Adds a lock, which was acquired in {@code keyspace}, to the environment of a command. */
     static void pass(HeldLock lock, String keyspace, Map<String, String> environment) {
@@ -45,20 +39,20 @@ record LockFence(Fence fence, boolean isKey) {
     }
 
     /** Returns the fence for a command's writes, if it has one. Throws if the lock is in another keyspace. */
-    static Optional<LockFence> of(Session session, Given given) {
+    static Optional<Fence> of(Session session, Given given) {
         String header = session.terminal().variable(FENCING, "");
         if (header.isEmpty() || given.has(OPTION)) {
             return Optional.empty();
         }
         String keyspace = session.terminal().variable(KEYSPACE, "");
-        boolean isKey = !keyspace.isEmpty();
-        if (isKey
-                ? !session.namedKeyspace().equals(Optional.of(keyspace))
-                : !session.keyspace().equals(Connection.DEFAULT_KEYSPACE)) {
+        boolean isOfLock = keyspace.isEmpty()
+                ? session.keyspace().equals(Connection.DEFAULT_KEYSPACE)
+                : session.namedKeyspace().equals(Optional.of(keyspace));
+        if (!isOfLock) {
             throw unfenced("a write to another keyspace than that of the lock");
         }
         try {
-            return Optional.of(new LockFence(Fence.parse(header), isKey));
+            return Optional.of(Fence.parse(header));
         } catch (IllegalArgumentException invalid) {
             throw new CliException(
                     ExitCode.USAGE, FENCING + " is not valid: " + invalid.getMessage() + ". Nothing was written");
@@ -67,21 +61,14 @@ record LockFence(Fence fence, boolean isKey) {
 
     /** Adds the fence to the options of a put or a deletion. */
     static WriteOptions fenced(Session session, Given given, WriteOptions options) {
-        return of(session, given).map(lock -> options.holding(lock.fence)).orElse(options);
+        return of(session, given).map(options::holding).orElse(options);
     }
 
-    /**
-     * Returns a client that sends the fence with every call.
-     *
-     * @param what the write, for the refusal under a lock that is a key
-     */
-    static ApiClient stores(Session session, Given given, String what) {
-        Optional<LockFence> lock = of(session, given);
-        if (lock.filter(LockFence::isKey).isPresent()) {
-            throw unfenced(what + " in a keyspace");
-        }
+    /** Returns a client that sends the fence with every call. */
+    static ApiClient stores(Session session, Given given) {
+        Optional<Fence> fence = of(session, given);
         ApiClient stores = session.stores();
-        lock.ifPresent(held -> stores.addHeader("Ashlar-Fencing", held.fence.header()));
+        fence.ifPresent(held -> stores.addHeader("Ashlar-Fencing", held.header()));
         return stores;
     }
 
@@ -90,27 +77,6 @@ record LockFence(Fence fence, boolean isKey) {
         if (of(session, given).isPresent()) {
             throw unfenced(what);
         }
-    }
-
-    /** The comparison of a transaction that holds as long as a lock that is a key. */
-    Map<String, Object> comparison() {
-        return Map.of("key", key(), "revision", fence.token());
-    }
-
-    /** Throws if a lock that is a key is lost, so that a script does not take the loss for a condition of its own. */
-    void requireHeld(ApiClient stores) throws InterruptedException {
-        Answer lock = stores.send(Call.get(Paths.key(key())));
-        if (!lock.ok() && !Problem.isNotFound(lock)) {
-            throw Problem.of(lock);
-        }
-        if (!lock.ok() || lock.revision() != fence.token()) {
-            throw new AshlarException(
-                    ErrorCode.FENCED.code(), ErrorCode.FENCED.status(), "the lock is lost, nothing was changed.");
-        }
-    }
-
-    private String key() {
-        return fence.lock() + ".lock";
     }
 
     private static CliException unfenced(String what) {

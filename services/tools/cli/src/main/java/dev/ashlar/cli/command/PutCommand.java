@@ -86,7 +86,6 @@ public final class PutCommand implements Command {
         options = contentType == null ? options : options.contentType(contentType);
         options = Arguments.withTtl(options, ttl);
         if (given.has("--lease")) {
-            LockFence.refuse(session, given, "a put with a lease");
             options = options.lease(given.text("--lease"));
         }
         options = LockFence.fenced(session, given, options);

@@ -19,6 +19,7 @@ import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.Session;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.ValuePreview;
+import dev.ashlar.client.Fence;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
@@ -92,22 +93,13 @@ public final class TxnCommand implements Command {
         headers.put("Content-Type", "application/json");
         Arguments.exclude(given, "--fence", LockFence.OPTION);
         boolean mayWrite = source != null || !puts.isEmpty() || !deletes.isEmpty();
-        Optional<LockFence> lock = fence == null && mayWrite ? LockFence.of(session, given) : Optional.empty();
-        Optional<LockFence> compared = lock.filter(LockFence::isKey);
-        if (compared.isPresent() && source != null) {
-            // With the lock among the comparisons, the else branch would run when the lock is lost.
-            LockFence.refuse(session, given, "a transaction from a file in a keyspace");
-        }
-        lock.filter(held -> !held.isKey())
-                .map(held -> held.fence().header())
+        Optional<Fence> lock = fence == null && mayWrite ? LockFence.of(session, given) : Optional.empty();
+        lock.map(Fence::header)
                 .or(() -> Optional.ofNullable(fence))
                 .ifPresent(header -> headers.put("Ashlar-Fencing", header));
-        Answer response = root.stores().ask(new Call("POST", "/v1/txn", headers, Optional.of(body(compared))));
+        Answer response = root.stores().ask(new Call("POST", "/v1/txn", headers, Optional.of(body())));
         JsonValue done = JsonValue.of(response);
         boolean succeeded = done.path("succeeded").asBoolean();
-        if (!succeeded && compared.isPresent()) {
-            compared.get().requireHeld(root.stores());
-        }
         if (root.output() == OutputFormat.json) {
             root.terminal().out().println(done);
         } else {
@@ -139,7 +131,7 @@ public final class TxnCommand implements Command {
         };
     }
 
-    private byte[] body(Optional<LockFence> compared) {
+    private byte[] body() {
         boolean options = !(ifAbsent.isEmpty()
                 && ifRevision.isEmpty()
                 && ifValue.isEmpty()
@@ -154,12 +146,11 @@ public final class TxnCommand implements Command {
         if (options && source != null) {
             throw new CliException(ExitCode.USAGE, "give steps by options, or a transaction by @FILE or -; not both");
         }
-        return options ? JsonValue.line(transaction(compared)).getBytes(StandardCharsets.UTF_8) : file();
+        return options ? JsonValue.line(transaction()).getBytes(StandardCharsets.UTF_8) : file();
     }
 
-    private Map<String, Object> transaction(Optional<LockFence> compared) {
+    private Map<String, Object> transaction() {
         List<Map<String, Object>> compares = new ArrayList<>();
-        compared.ifPresent(lock -> compares.add(lock.comparison()));
         ifAbsent.forEach(key -> compares.add(Map.of("key", key, "absent", true)));
         ifRevision.forEach(text -> compares.add(
                 Map.of("key", left("--if-revision", text), "revision", number(right("--if-revision", text)))));

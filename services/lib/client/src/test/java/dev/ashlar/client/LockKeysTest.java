@@ -1,0 +1,35 @@
+package dev.ashlar.client;
+
+import java.nio.charset.StandardCharsets;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class LockKeysTest {
+    @Test
+    void theValueOfAHolderMayEndWithANewline() {
+        String value = "{\"owner\":\"pod-1\",\"id\":\"3f2b8c1e-5a47-4d0b-9c3e-7a1f6e2d4b58\"}\n";
+
+        assertThat(LockKeys.isOfLock(new Entry("job.lock", value.getBytes(StandardCharsets.UTF_8), 1, "")))
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            members/job.lock             | {"owner":"pod-1","id":"3f2b8c1e-5a47-4d0b-9c3e-7a1f6e2d4b58"} | true
+            members/job/48d2e8ded7208999 | pod-1                                                         | true
+            members/job/48d2e8ded7208999 | pod-2                                                         | false
+            config/db.lock               | {"owner":"pod-1"}                                             | false
+            config/db.lock               | true                                                          | false
+            members/abc                  | abc:80                                                        | false
+            abc                          | abc:80                                                        | false
+            """)
+    void onlyTheKeysThatTheStoresWriteBelongToALock(String key, String value, boolean isOfLock) {
+        Entry entry = new Entry(key, value.getBytes(StandardCharsets.UTF_8), 1, "");
+
+        assertThat(LockKeys.isOfLock(entry)).isEqualTo(isOfLock);
+    }
+}
