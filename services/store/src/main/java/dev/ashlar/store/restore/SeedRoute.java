@@ -167,8 +167,9 @@ public class SeedRoute {
         try {
             membership.reportSeed();
             SeedStaging staging = new SeedStaging(seed, map.shards(), freeBytesMin);
-            SeedStaging.Staged staged =
-                    isEmpty ? staging.empty(body, mark) : staging.checkpoint(body, mark, map::isBelowFormat);
+            SeedStaging.Staged staged = isEmpty
+                    ? staging.empty(body, mark, map::isBelowFormat)
+                    : staging.checkpoint(body, mark, map::isBelowFormat);
             seed.commit();
             audit.event(
                     "restore_started",

@@ -56,12 +56,7 @@ record SeedStaging(Seed seed, int shards, long freeBytesMin) {
                 header,
                 (shard, in) -> SnapshotStream.read(
                         in, PrivateFiles.ofProcess().createDirectories(seed.shard(shard)), freeBytesMin));
-        int format =
-                manifests.stream().mapToInt(ShardManifest::dataFormat).max().orElseThrow();
-        if (format >= DataDirectory.FORMAT_5 && isAboveCluster.test(format)) {
-            throw new BackupException("it has data format " + format
-                    + ", which not all processes of the cluster read. Run this version on all of them");
-        }
+        checkFormat(manifests.stream().mapToInt(ShardManifest::dataFormat).max().orElseThrow(), isAboveCluster);
         long nowMs = System.currentTimeMillis();
         long revision = BackupReader.revisionAfter(
                 manifests.stream().mapToLong(ShardManifest::revision).max().orElseThrow(), nowMs);
@@ -86,9 +81,19 @@ record SeedStaging(Seed seed, int shards, long freeBytesMin) {
         return new Staged(CheckpointFile.restoreId(header), stagedRevision);
     }
 
-    /** Writes the {@link EmptySeed} that the JSON describes. */
-    Staged empty(InputStream json, Optional<String> mark) throws IOException {
+    private static void checkFormat(int format, IntPredicate isAboveCluster) throws BackupException {
+        if (format >= DataDirectory.FORMAT_5 && isAboveCluster.test(format)) {
+            throw new BackupException("it has data format " + format
+                    + ", which not all processes of the cluster read. Run this version on all of them");
+        }
+    }
+
+    /** Writes the {@link EmptySeed} that the JSON describes. The other parameters are as in {@link #checkpoint}. */
+    Staged empty(InputStream json, Optional<String> mark, IntPredicate isAboveCluster) throws IOException {
         EmptySeed empty = parse(json.readNBytes(EMPTY_SEED_BYTES_MAX));
+        if (empty.keyspaces().stream().anyMatch(each -> !each.retention().isEmpty())) {
+            checkFormat(DataDirectory.FORMAT_5, isAboveCluster);
+        }
         long nowMs = System.currentTimeMillis();
         try (OfflineStates states = new OfflineStates()) {
             for (int shard = 0; shard < shards; shard++) {
