@@ -3,9 +3,11 @@ package dev.ashlar.client;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -42,6 +44,9 @@ final class Mirror {
     private final SortedMap<String, Entry> entries = new TreeMap<>();
     private final Map<String, Long> index = new HashMap<>();
 
+    /** The entries that belong to locks. Recognizing one can take a hash of its value, too much for each view. */
+    private final Set<String> ofLocks = new HashSet<>();
+
     /**
      * Keys in which the list differs from the index, with the revision in the index; empty if the index lacks the key.
      */
@@ -55,7 +60,7 @@ final class Mirror {
     Mirror(List<Entry> list, List<Entry> index, Function<String, Optional<Entry>> read) {
         this.read = read;
         for (Entry entry : list) {
-            entries.put(entry.key(), entry);
+            put(entry);
             awaited.put(entry.key(), Optional.empty());
         }
         for (Entry indexed : index) {
@@ -102,8 +107,16 @@ final class Mirror {
     }
 
     private void apply(Change change) {
-        change.entry().ifPresentOrElse(entry -> entries.put(entry.key(), entry), () -> entries.remove(change.key()));
+        ofLocks.remove(change.key());
+        change.entry().ifPresentOrElse(this::put, () -> entries.remove(change.key()));
         changed = true;
+    }
+
+    private void put(Entry entry) {
+        entries.put(entry.key(), entry);
+        if (LockKeys.isOfLock(entry)) {
+            ofLocks.add(entry.key());
+        }
     }
 
     /** Whether the watch has delivered all that the list lacks. */
@@ -118,7 +131,7 @@ final class Mirror {
         }
         changed = false;
         SortedMap<String, Entry> view = new TreeMap<>(entries);
-        view.values().removeIf(LockKeys::isOfLock);
+        ofLocks.forEach(view::remove);
         return Optional.of(Collections.unmodifiableSortedMap(view));
     }
 }
