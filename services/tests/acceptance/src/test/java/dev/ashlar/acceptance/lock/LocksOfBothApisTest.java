@@ -70,7 +70,10 @@ class LocksOfBothApisTest {
 
         assertThat(refused.path("code").asInt()).isEqualTo(9);
         assertThat(refused.path("message").asText()).contains(REFUSED);
-        assertThat(lock("default", "http-first/inner", lease).has("key")).isTrue();
+        long inner = grant("default");
+        assertThat(lock("default", "http-first/inner", inner).has("key")).isTrue();
+        // etcd's Lock waits for every older key below the name.
+        revoke("default", inner);
         assertThat(lock(SHARED.keyspace(), "http-first", 0).has("key")).isTrue();
         http().send("DELETE", "/v1/locks/http-first?owner=me", "").is(204);
         assertThat(lock("default", "http-first", lease).has("key")).isTrue();
