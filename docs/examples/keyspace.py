@@ -81,7 +81,7 @@ def is_lock(item: dict[str, str]) -> bool:
     """Whether a key belongs to a lock: NAME.lock of its holder, or NAME/HEX of a place in its queue."""
     name, _, last = item["key"].rpartition("/")
     if last.endswith(".lock"):
-        return bool(re.fullmatch(r'\{"owner":".*","id":"[0-9a-f-]{36}"\}', text(item).strip()))
+        return bool(re.fullmatch(r'\{"owner":".*","id":"[0-9a-f-]{36}"\}', text(item)))
     digest = hashlib.sha256(f"{name}\0{text(item)}".encode()).digest()
     return last == f"{int.from_bytes(digest[:8], 'big') >> 1 | 1:x}"
 

@@ -174,7 +174,9 @@ class KeyspaceLockContractTest extends LockContract {
         JsonNode held = json(acquire("named", "me", ",\"ttl\":\"60001ms\""));
 
         HttpResponse<String> key = send("GET", root + "/kv/" + held.path("key").asText(), null);
-        assertThat(key.body()).isEqualTo(held.path("text").asText()).startsWith("{\"owner\":\"me\",\"id\":\"");
+        assertThat(key.body())
+                .isEqualTo(held.path("text").asText())
+                .matches("\\{\"owner\":\"me\",\"id\":\"[0-9a-f-]{36}\"}");
         assertThat(header(key, "ETag")).isEqualTo("\"" + held.path("fencing_token") + "\"");
         assertThat(header(key, LEASE)).isEqualTo(held.path("lease").asText());
         assertThat(held.path("ttl_ms").asLong()).isEqualTo(61_000);
@@ -189,6 +191,8 @@ class KeyspaceLockContractTest extends LockContract {
         assertProblem(acquire("yarn", "me", ""), 409, "conflict");
         assertProblem(release("yarn", "me"), 409, "conflict");
         assertProblem(send("PUT", root + "/kv/x", "", FENCING, "yarn=" + revision), 412, "fenced");
+        assertProblem(post(root + "/locks/yarn", "{\"owner\":\"me\"}", FENCING, "yarn=" + revision), 412, "fenced");
+        assertProblem(send("DELETE", root + "/locks/yarn?owner=me", null, FENCING, "yarn=" + revision), 412, "fenced");
     }
 
     @Test

@@ -20,7 +20,7 @@ final class LockKeys {
     static boolean isOfLock(Entry entry) {
         String key = entry.key();
         if (key.endsWith(".lock")) {
-            return HOLDER.matcher(entry.text().strip()).matches();
+            return HOLDER.matcher(entry.text()).matches();
         }
         int slash = key.lastIndexOf('/');
         String last = key.substring(slash + 1);

@@ -1,22 +1,15 @@
 package dev.ashlar.client;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 class LockKeysTest {
-    @Test
-    void theValueOfAHolderMayEndWithANewline() {
-        String value = "{\"owner\":\"pod-1\",\"id\":\"3f2b8c1e-5a47-4d0b-9c3e-7a1f6e2d4b58\"}\n";
-
-        assertThat(LockKeys.isOfLock(new Entry("job.lock", value.getBytes(StandardCharsets.UTF_8), 1, "")))
-                .isTrue();
-    }
-
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             members/job.lock             | {"owner":"pod-1","id":"3f2b8c1e-5a47-4d0b-9c3e-7a1f6e2d4b58"} | true
@@ -31,5 +24,7 @@ class LockKeysTest {
         Entry entry = new Entry(key, value.getBytes(StandardCharsets.UTF_8), 1, "");
 
         assertThat(LockKeys.isOfLock(entry)).isEqualTo(isOfLock);
+        assertThat(new Mirror(List.of(entry), List.of(entry), _ -> Optional.empty()).nextView().orElseThrow())
+                .hasSize(isOfLock ? 0 : 1);
     }
 }

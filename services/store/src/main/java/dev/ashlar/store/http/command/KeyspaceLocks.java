@@ -81,6 +81,7 @@ public class KeyspaceLocks {
     void release(HttpServerRequest request, KeyScope scope, KvCommand.Unlock unlock, Optional<FencingToken> fence) {
         LockQueue queue = queue(request, scope, unlock.name());
         queue.front()
+                .recover(failed -> noHoldOf(fence, failed))
                 .compose(front -> {
                     Optional<Front> hold = front.filter(KeyspaceLocks::holds);
                     fence.ifPresent(given -> check(given, hold));
@@ -110,6 +111,13 @@ public class KeyspaceLocks {
 
     private static boolean holds(Front front) {
         return front.kind() != Front.Kind.WAITER;
+    }
+
+    /** A holder whose key was overwritten has lost the lock, and must learn that instead of {@code conflict}. */
+    private static Future<Optional<Front>> noHoldOf(Optional<FencingToken> fence, Throwable failed) {
+        return fence.isPresent() && LockQueue.is(failed, ErrorCode.CONFLICT)
+                ? Future.succeededFuture(Optional.empty())
+                : Future.failedFuture(failed);
     }
 
     /** Throws {@code fenced} unless the fence is that of the present hold. */
@@ -213,7 +221,7 @@ public class KeyspaceLocks {
             inFlight = true;
             again = false;
             Future<Step> step = fence.isPresent()
-                    ? queue.hold().compose(this::renewFenced)
+                    ? queue.hold().recover(failed -> noHoldOf(fence, failed)).compose(this::renewFenced)
                     : queue.read(lock.owner()).compose(this::advance);
             step.onComplete(this::stepped);
         }

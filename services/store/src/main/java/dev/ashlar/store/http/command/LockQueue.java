@@ -218,10 +218,12 @@ final class LockQueue {
      * or if a client of 0.7.0 has created {@code NAME.lock}.
      */
     Future<Optional<Renewed>> claim(String owner, KeyValue place, long ttlMs) {
-        String text = JsonText.object(json -> {
+        StringBuilder value = new StringBuilder();
+        JsonText.appendObject(value, json -> {
             json.writeStringField("owner", owner);
             json.writeStringField("id", UUID.randomUUID().toString());
         });
+        String text = value.toString();
         return grant(0, Math.ceilDiv(ttlMs, SECOND_MS)).compose(lease -> attach(
                         lease.getID(),
                         TxnRequest.newBuilder()
@@ -355,7 +357,7 @@ final class LockQueue {
         });
     }
 
-    private static boolean is(Throwable failed, ErrorCode code) {
+    static boolean is(Throwable failed, ErrorCode code) {
         return failed instanceof ApiException problem && problem.code() == code;
     }
 
