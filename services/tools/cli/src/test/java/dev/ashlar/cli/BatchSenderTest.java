@@ -100,6 +100,17 @@ class BatchSenderTest {
     }
 
     @Test
+    void aBatchThatBecomesInvalidAfterAnUnknownOutcomeIsNotSentUnderANewKey() throws InterruptedException {
+        finalized(results(504, 504));
+        store.answers(400, "{\"code\":\"invalid_argument\",\"detail\":\"items[0] is too large\"}");
+
+        List<BatchSender.Refused> refused = sender.send(TWO);
+
+        assertThat(refused).extracting(BatchSender.Refused::code).containsExactly("invalid_argument", "timeout");
+        assertThat(store.asked).hasSize(2);
+    }
+
+    @Test
     void aLateRetryOnlyAsksForTheStoredResponse() throws InterruptedException {
         finalized(results(204, 504), results(504, 504));
         requestMs = RetryAge.LATE_MS;

@@ -93,13 +93,14 @@ public final class BatchSender {
             List<Refused> later = new ArrayList<>();
             boolean isLast = age.isLate();
             boolean isValid = sendOnce(request, left, age, refused, later);
-            if (later.isEmpty() || isLast || System.nanoTime() - endNanos > 0) {
+            // After an unknown outcome, only the same batch under the same key is safe.
+            boolean isFixed = hasOneKey && age.isCounting();
+            if (later.isEmpty() || isLast || (isFixed && !isValid) || System.nanoTime() - endNanos > 0) {
                 later.forEach(one -> refused.add(age.isCounting() ? unknown(one) : one));
                 return refused;
             }
             left = later.stream().map(Refused::item).toList();
-            // After an unknown outcome, only the same batch under the same key is safe, unless that batch is invalid.
-            if (!hasOneKey || !age.isCounting() || !isValid) {
+            if (!isFixed) {
                 request = request(left, hasOneKey);
             }
             Thread.sleep(PAUSE_MS);
