@@ -92,8 +92,10 @@ class BatchContractTest extends Contract {
 
         assertThat(first.statusCode()).as(first.body()).isEqualTo(200);
         assertThat(first.headers().firstValue("Ashlar-Keyed-Items-Max")).contains("256");
-        assertThat(post("/v1/batch", batch, "Idempotency-Key", "batch-1").body()).isEqualTo(first.body());
-        assertThat(post("/v1/batch", replay(batch), "Idempotency-Key", "batch-1").body())
+        assertThat(post("/v1/batch", batch, "Idempotency-Key", "batch-1").body())
+                .isEqualTo(first.body());
+        assertThat(post("/v1/batch", replay(batch), "Idempotency-Key", "batch-1")
+                        .body())
                 .isEqualTo(first.body());
         assertThat(send("GET", "/v1/kv/once/7", null).body()).isEqualTo("new");
     }
@@ -134,7 +136,8 @@ class BatchContractTest extends Contract {
                 post("/v1/txn?replay=true", txn, "Idempotency-Key", "replay-2"))) {
             assertProblem(wrong, 400, "invalid_argument");
         }
-        assertThat(json(send("GET", "/v1/kv?prefix=replay/", null)).path("items")).hasSize(1);
+        assertThat(json(send("GET", "/v1/kv?prefix=replay/", null)).path("items"))
+                .hasSize(1);
         assertThat(send("GET", "/v1/kv/replay/a", null).body()).isEqualTo("v");
     }
 

@@ -127,7 +127,9 @@ class KeyHistoryContractTest extends Contract {
             send("PUT", v1 + "/kv/%7Bpaged%7D" + key, "one");
         }
         send("DELETE", v1 + "/kv?prefix=%7Bpaged%7D", null);
-        String shard = json(send("GET", v1 + "/history?key=%7Bpaged%7Da", null)).path("shard").asText();
+        String shard = json(send("GET", v1 + "/history?key=%7Bpaged%7Da", null))
+                .path("shard")
+                .asText();
 
         List<String> seen = new ArrayList<>();
         String next = "";
@@ -149,7 +151,8 @@ class KeyHistoryContractTest extends Contract {
     @ValueSource(strings = {"", "default", "past"})
     void severalCallsRunAtOnce(String keyspace) throws Exception {
         String v1 = base(keyspace);
-        HttpRequest request = HttpRequest.newBuilder(base.resolve(v1 + "/history?prefix=")).build();
+        HttpRequest request =
+                HttpRequest.newBuilder(base.resolve(v1 + "/history?prefix=")).build();
 
         List<CompletableFuture<HttpResponse<String>>> calls = Stream.generate(
                         () -> CLIENT.sendAsync(request, HttpResponse.BodyHandlers.ofString()))
@@ -173,8 +176,10 @@ class KeyHistoryContractTest extends Contract {
 
         try (EventReader watch = EventReader.open(base.resolve(v1 + "/watch?key=typed"), cursor)) {
             assertThat(watch.next(4).subList(1, 4))
-                    .extracting(event ->
-                            new ObjectMapper().readTree(event.data()).path("content_type").asText())
+                    .extracting(event -> new ObjectMapper()
+                            .readTree(event.data())
+                            .path("content_type")
+                            .asText())
                     .containsExactly("text/plain", "application/octet-stream", "text/csv");
         }
     }
@@ -208,7 +213,8 @@ class KeyHistoryContractTest extends Contract {
 
         assertThat(large.path("items")).hasSize(2);
         assertThat(large.path("more").asBoolean()).isTrue();
-        assertThat(items(v1 + "/history?key=k&limit=2").findValuesAsText("event")).containsExactly("put");
+        assertThat(items(v1 + "/history?key=k&limit=2").findValuesAsText("event"))
+                .containsExactly("put");
         assertThat(items(v1 + "/history?key=k").findValuesAsText("event")).containsExactly("put", "delete", "put");
     }
 }

@@ -143,7 +143,8 @@ class KeyspaceLockContractTest extends LockContract {
 
     @Test
     void otherKeysAndLocksBelowTheNameBlockNobody() throws Exception {
-        String lease = json(post(root + "/leases", "{\"ttl\":\"1h\"}")).path("id").asText();
+        String lease =
+                json(post(root + "/leases", "{\"ttl\":\"1h\"}")).path("id").asText();
         assertThat(send("PUT", root + "/kv/nest/1", "data").statusCode()).isEqualTo(201);
         assertThat(send("PUT", root + "/kv/nest/abc?lease=" + lease, "member").statusCode())
                 .isEqualTo(201);
@@ -212,7 +213,9 @@ class KeyspaceLockContractTest extends LockContract {
         assertProblem(send("GET", root + "/leases/" + first.path("lease").asText(), null), 404, "lease_not_found");
         assertThat(send("PUT", root + "/kv/longer-state", "", FENCING, fence).statusCode())
                 .isEqualTo(201);
-        assertThat(json(acquire("longer", "me", ",\"ttl\":\"5s\"")).path("ttl_ms").asLong())
+        assertThat(json(acquire("longer", "me", ",\"ttl\":\"5s\""))
+                        .path("ttl_ms")
+                        .asLong())
                 .isEqualTo(3_600_000);
         assertThat(waiting).isNotDone();
         release("longer", "me");
@@ -226,7 +229,14 @@ class KeyspaceLockContractTest extends LockContract {
         JsonNode held = json(acquire("of-leased", "me", HOUR));
         String fence = "of-leased=" + held.path("fencing_token");
 
-        assertThat(send("PUT", put, "1", FENCING, fence, LEASE, held.path("lease").asText())
+        assertThat(send(
+                                "PUT",
+                                put,
+                                "1",
+                                FENCING,
+                                fence,
+                                LEASE,
+                                held.path("lease").asText())
                         .statusCode())
                 .isEqualTo(201);
         assertProblem(send("PUT", put, "2", FENCING, fence, "If-None-Match", "*"), 412, "exists");
@@ -247,13 +257,22 @@ class KeyspaceLockContractTest extends LockContract {
         await().atMost(PATIENCE).until(() -> send("PUT", keyspace, "").statusCode() == 200);
         JsonNode now = json(post(keyspace + "/locks/l", owner));
         assertThat(now.path("fencing_token")).isEqualTo(old.path("fencing_token"));
-        String[] stale = {FENCING, "l=" + old.path("fencing_token"), LEASE, old.path("lease").asText()};
+        String[] stale = {
+            FENCING, "l=" + old.path("fencing_token"), LEASE, old.path("lease").asText()
+        };
 
         assertProblem(send("PUT", keyspace + "/kv/k", "", stale), 412, "fenced");
         assertProblem(post(keyspace + "/locks/l", owner, stale), 412, "fenced");
         assertProblem(send("DELETE", keyspace + "/locks/l?owner=me", null, stale), 412, "fenced");
 
-        assertThat(send("PUT", keyspace + "/kv/k", "", FENCING, stale[1], LEASE, now.path("lease").asText())
+        assertThat(send(
+                                "PUT",
+                                keyspace + "/kv/k",
+                                "",
+                                FENCING,
+                                stale[1],
+                                LEASE,
+                                now.path("lease").asText())
                         .statusCode())
                 .isEqualTo(201);
         assertProblem(send("PUT", keyspace + "/kv/k", "", FENCING, stale[1], LEASE, "0"), 400, "invalid_argument");

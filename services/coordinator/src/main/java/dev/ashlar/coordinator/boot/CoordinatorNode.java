@@ -1,8 +1,5 @@
 package dev.ashlar.coordinator.boot;
 
-import dev.ashlar.coordinator.membership.DiskMarks;
-import dev.ashlar.common.cluster.RegisterResponse;
-import dev.ashlar.common.cluster.RegisterRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -36,6 +33,8 @@ import dev.ashlar.common.cluster.BootstrapStatus;
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.cluster.Phase;
 import dev.ashlar.common.cluster.ProcessReport;
+import dev.ashlar.common.cluster.RegisterRequest;
+import dev.ashlar.common.cluster.RegisterResponse;
 import dev.ashlar.common.cluster.SeedState;
 import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.disk.StartRefusedException;
@@ -48,6 +47,7 @@ import dev.ashlar.coordinator.bootstrap.Peers;
 import dev.ashlar.coordinator.bootstrap.Rejoin;
 import dev.ashlar.coordinator.control.Control;
 import dev.ashlar.coordinator.group.ClusterGroup;
+import dev.ashlar.coordinator.membership.DiskMarks;
 import dev.ashlar.coordinator.rollout.ConditionLoop;
 import dev.ashlar.coordinator.rollout.RolloutLoop;
 import dev.ashlar.coordinator.state.Intent;

@@ -1,6 +1,5 @@
 package dev.ashlar.coordinator.boot;
 
-import dev.ashlar.coordinator.membership.DiskMarks;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -17,6 +16,7 @@ import dev.ashlar.coordinator.bootstrap.FormationFile;
 import dev.ashlar.coordinator.bootstrap.Peers;
 import dev.ashlar.coordinator.control.Control;
 import dev.ashlar.coordinator.group.ClusterGroup;
+import dev.ashlar.coordinator.membership.DiskMarks;
 import dev.ashlar.coordinator.state.ClusterCommand;
 import dev.ashlar.coordinator.state.Settings;
 import dev.ashlar.raft.HostOptions;

@@ -35,7 +35,8 @@ final class MarkExchange {
         this.marks = marks;
         this.peers = peers;
         this.group = group;
-        var unused = saver.scheduleWithFixedDelay(this::mergeAndSave, SAVE_EVERY_MS, SAVE_EVERY_MS, TimeUnit.MILLISECONDS);
+        var unused =
+                saver.scheduleWithFixedDelay(this::mergeAndSave, SAVE_EVERY_MS, SAVE_EVERY_MS, TimeUnit.MILLISECONDS);
     }
 
     private void mergeAndSave() {
@@ -60,7 +61,9 @@ final class MarkExchange {
      */
     Future<Void> mergeMajority(long ledMs) {
         long askedNanos = System.nanoTime();
-        Future<?> asked = majorityResponded(ledMs) ? Future.succeededFuture() : peers.ask().timeout(ASK_MS, TimeUnit.MILLISECONDS).otherwiseEmpty();
+        Future<?> asked = majorityResponded(ledMs)
+                ? Future.succeededFuture()
+                : peers.ask().timeout(ASK_MS, TimeUnit.MILLISECONDS).otherwiseEmpty();
         return asked.map(_ -> {
             if (!majorityResponded(ledMs + (System.nanoTime() - askedNanos) / 1_000_000)) {
                 throw new ApiException(

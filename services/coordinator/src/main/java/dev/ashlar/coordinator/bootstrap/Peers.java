@@ -1,6 +1,5 @@
 package dev.ashlar.coordinator.bootstrap;
 
-import dev.ashlar.common.cluster.DiskMark;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +22,7 @@ import dev.ashlar.access.peer.PeerRules;
 import dev.ashlar.access.peer.Senders;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.BootstrapStatus;
+import dev.ashlar.common.cluster.DiskMark;
 import dev.ashlar.coordinator.view.CoordinatorPhases.Heard;
 
 /**

@@ -1,7 +1,5 @@
 package dev.ashlar.coordinator.control;
 
-import dev.ashlar.coordinator.membership.DiskMarks;
-import dev.ashlar.common.cluster.DiskMark;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,6 +14,7 @@ import java.util.function.Predicate;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.common.StoreId;
+import dev.ashlar.common.cluster.DiskMark;
 import dev.ashlar.common.cluster.EventKinds;
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.cluster.HeartbeatRequest;
@@ -29,6 +28,7 @@ import dev.ashlar.common.cluster.StoreEvent;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.coordinator.group.ClusterGroup;
+import dev.ashlar.coordinator.membership.DiskMarks;
 import dev.ashlar.coordinator.membership.Fencing;
 import dev.ashlar.coordinator.membership.Observed;
 import dev.ashlar.coordinator.membership.Timing;

@@ -1,6 +1,5 @@
 package dev.ashlar.coordinator.http;
 
-import dev.ashlar.common.cluster.DiskMark;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 
@@ -12,6 +11,7 @@ import dev.ashlar.common.cluster.BootstrapStatus;
 import dev.ashlar.common.cluster.ClusterSummary;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
+import dev.ashlar.common.cluster.DiskMark;
 import dev.ashlar.common.cluster.Event;
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.cluster.HeartbeatRequest;

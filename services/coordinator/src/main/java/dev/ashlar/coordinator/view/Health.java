@@ -1,6 +1,5 @@
 package dev.ashlar.coordinator.view;
 
-import dev.ashlar.common.cluster.Alarms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +8,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
+import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.Phase;

@@ -1,6 +1,5 @@
 package dev.ashlar.coordinator.boot;
 
-import dev.ashlar.coordinator.membership.DiskMarks;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -46,6 +45,7 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.coordinator.control.AdminCommands;
 import dev.ashlar.coordinator.control.Control;
+import dev.ashlar.coordinator.membership.DiskMarks;
 import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.state.Intent;
 import dev.ashlar.coordinator.state.ShardChange;
@@ -268,8 +268,13 @@ class CoordinatorAloneTest {
         start("coordinator-0");
         long incarnation = register();
         AtomicLong clock = new AtomicLong(100_000);
-        Control control =
-                new Control(node.running().orElseThrow().group(), new DiskMarks(directory, json), null, 600_000, clock::get, System::currentTimeMillis);
+        Control control = new Control(
+                node.running().orElseThrow().group(),
+                new DiskMarks(directory, json),
+                null,
+                600_000,
+                clock::get,
+                System::currentTimeMillis);
         awaitLease();
         control.tick();
         control.heartbeat(heartbeat(incarnation, List.of(), 0));

@@ -137,7 +137,8 @@ class GroupMembersTest {
                 List.of("a.0000000000000001"),
                 1,
                 word.endsWith("+") || word.endsWith("!") ? replica(word) : 0,
-                new ProcessReport("", 1, "serving", "", "", alarms(word), List.of(), "", ""), List.of());
+                new ProcessReport("", 1, "serving", "", "", alarms(word), List.of(), "", ""),
+                List.of());
     }
 
     private static List<String> alarms(String word) {

@@ -52,6 +52,7 @@ class RejoinTest {
 
     private static Answer answer(String name, Phase phase, String cluster, String... alarms) {
         ProcessReport process = new ProcessReport("1", 1, phase.word(), "", "", List.of(alarms), List.of(), "", "");
-        return new Answer(name, Optional.of(new BootstrapStatus(name, "", "", "", cluster, List.of(), 4, 0, process, List.of())));
+        return new Answer(
+                name, Optional.of(new BootstrapStatus(name, "", "", "", cluster, List.of(), 4, 0, process, List.of())));
     }
 }

@@ -12,7 +12,8 @@ import dev.ashlar.client.http.Utf8;
  * {@code NAME/HEX} for each place in the queue. Events do not show leases, so the name and the value decide.
  */
 final class LockKeys {
-    private static final Pattern HOLDER = Pattern.compile("\\{\"owner\":\".*\",\"id\":\"[0-9a-f-]{36}\"}", Pattern.DOTALL);
+    private static final Pattern HOLDER =
+            Pattern.compile("\\{\"owner\":\".*\",\"id\":\"[0-9a-f-]{36}\"}", Pattern.DOTALL);
     private static final Pattern HEX = Pattern.compile("[0-9a-f]{1,16}");
 
     private LockKeys() {}

@@ -16,8 +16,8 @@ import dev.ashlar.client.error.PreconditionFailedException;
 import dev.ashlar.common.Limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /** What each call sends, and what it makes of the answer. */

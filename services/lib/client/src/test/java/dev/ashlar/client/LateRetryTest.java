@@ -107,7 +107,8 @@ class LateRetryTest {
                 .extracting(ScriptedStore.Asked::uri)
                 .containsExactly("/v1/kv/k?ttl=5000ms&replay=true", "/v1/kv/k?replay=true", "/v1/kv/k", "/v1/txn");
         assertThat(store.asked.getLast().body()).startsWith("{\"replay\":true,\"");
-        assertThat(store.asked).allMatch(asked -> asked.header("Ashlar-repeated").isEmpty());
+        assertThat(store.asked)
+                .allMatch(asked -> asked.header("Ashlar-repeated").isEmpty());
     }
 
     /** The store has no response; is of release 0.7.0; is not finalized. */
@@ -128,6 +129,7 @@ class LateRetryTest {
         store.refuses(412, "exists");
 
         assertThatExceptionOfType(PreconditionFailedException.class)
-                .isThrownBy(() -> client.put("k", new byte[0], keyOf(RetryAge.LATE_MS).ifAbsent()));
+                .isThrownBy(() ->
+                        client.put("k", new byte[0], keyOf(RetryAge.LATE_MS).ifAbsent()));
     }
 }

@@ -24,7 +24,9 @@ class LockKeysTest {
         Entry entry = new Entry(key, value.getBytes(StandardCharsets.UTF_8), 1, "");
 
         assertThat(LockKeys.isOfLock(entry)).isEqualTo(isOfLock);
-        assertThat(new Mirror(List.of(entry), List.of(entry), _ -> Optional.empty()).nextView().orElseThrow())
+        assertThat(new Mirror(List.of(entry), List.of(entry), _ -> Optional.empty())
+                        .nextView()
+                        .orElseThrow())
                 .hasSize(isOfLock ? 0 : 1);
     }
 }

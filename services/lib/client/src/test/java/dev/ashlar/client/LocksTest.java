@@ -48,7 +48,8 @@ class LocksTest {
     void aHoldHasTheTtlAndTheTextThatTheStoreReports() {
         store.answers(200, OF_KEYSPACE);
 
-        HeldLock lock = client.lock("job", Duration.ofMinutes(10), Duration.ZERO).orElseThrow();
+        HeldLock lock =
+                client.lock("job", Duration.ofMinutes(10), Duration.ZERO).orElseThrow();
 
         assertThat(lock.ttl()).isEqualTo(HOUR);
         assertThat(lock.keyText()).contains("held");

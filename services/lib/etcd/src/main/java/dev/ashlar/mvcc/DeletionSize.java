@@ -36,9 +36,8 @@ public final class DeletionSize {
     /** @param expires whether the key has a further row for its lease or its ttl */
     void add(ByteString key, boolean expires) {
         keys++;
-        bytes += OTHER_BYTES
-                + (long) key.size() * (expires ? ROWS_PER_KEY + 1 : ROWS_PER_KEY)
-                + 2L * RowKeys.zeros(key);
+        bytes +=
+                OTHER_BYTES + (long) key.size() * (expires ? ROWS_PER_KEY + 1 : ROWS_PER_KEY) + 2L * RowKeys.zeros(key);
     }
 
     public int keys() {

@@ -89,10 +89,14 @@ public final class VersionHistory {
     /** Time of the oldest change of any key; 0 if there is none, or if it was made before data format 5. */
     public long sinceMs() throws IOException {
         List<KeyChange> first = new ArrayList<>();
-        table.scan(rows.change(firstRevision, 0), rows.afterChanges(), (_, row) -> !first.add(Versions.parseChange(row)));
+        table.scan(
+                rows.change(firstRevision, 0), rows.afterChanges(), (_, row) -> !first.add(Versions.parseChange(row)));
         return first.isEmpty()
                 ? 0
-                : versions.madeBy(first.getFirst().getKv().getKey(), first.getFirst().getKv().getModRevision(), 0)
+                : versions.madeBy(
+                                first.getFirst().getKv().getKey(),
+                                first.getFirst().getKv().getModRevision(),
+                                0)
                         .map(KeyVersion::getAtMs)
                         .orElse(0L);
     }

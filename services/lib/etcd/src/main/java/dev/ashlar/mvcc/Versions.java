@@ -73,7 +73,9 @@ public final class Versions {
     /** The version that a change has made; empty when a compaction has deleted it. */
     Optional<KeyVersion> madeBy(ByteString key, long revision, int change) throws IOException {
         Optional<KeyVersion> newest = newest(key);
-        if (newest.isPresent() && newest.get().getModRevision() == revision && newest.get().getChange() == change) {
+        if (newest.isPresent()
+                && newest.get().getModRevision() == revision
+                && newest.get().getChange() == change) {
             return newest;
         }
         Optional<byte[]> row = table.get(rows.older(key, revision, change));

@@ -1,9 +1,5 @@
 package dev.ashlar.mvcc;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,6 +30,10 @@ import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.proto.SavedKey;
 import dev.ashlar.etcd.proto.TxnRequest;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
  * Random changes of a keyspace beside a model that keeps a whole map for each revision. Reads at every revision, the events,
@@ -97,7 +97,10 @@ class KeyspaceModelTest {
                 .extracting(one -> Map.entry(one.getKey(), one.getExpiresAtMs()))
                 .containsExactlyInAnyOrderElementsOf(expected.entrySet());
         for (ByteString key : KEYS) {
-            assertThat(keyspace.versions.newest(key).map(KeyVersion::getExpiresAtMs).orElse(0L))
+            assertThat(keyspace.versions
+                            .newest(key)
+                            .map(KeyVersion::getExpiresAtMs)
+                            .orElse(0L))
                     .isEqualTo(expected.getOrDefault(key, 0L));
         }
     }
@@ -153,7 +156,8 @@ class KeyspaceModelTest {
         }
         Restoration.Builder part = Restoration.newBuilder().setBackup("b");
         for (UnreadRow unread : keyspace.saved(Optional.empty())) {
-            SavedKey.Builder key = part.addRowsBuilder().mergeFrom(unread.content().read()).getKeyBuilder();
+            SavedKey.Builder key =
+                    part.addRowsBuilder().mergeFrom(unread.content().read()).getKeyBuilder();
             ByteString name = key.getKv().getKey();
             if (expiries.containsKey(name)) {
                 key.setTtlMs(expiries.get(name));
@@ -247,7 +251,8 @@ class KeyspaceModelTest {
             assertThatThrownBy(() -> apply(keyspace, refused)).hasMessage(EtcdError.LEASE_NOT_FOUND.text());
         } else {
             revisions.add(next);
-            txn.getSuccessList().forEach(step -> expiries.remove(step.getRequestPut().getKey()));
+            txn.getSuccessList()
+                    .forEach(step -> expiries.remove(step.getRequestPut().getKey()));
             apply(keyspace, KeyspaceCommand.newBuilder().setTxn(txn));
         }
     }

@@ -190,7 +190,9 @@ public final class ShardExport {
     }
 
     private static boolean hasLimits(KeyspaceEntry entry) {
-        return entry.getQuotaBytes() != 0 || entry.getRequestsPerS() != 0 || !entry.getRetention().isEmpty();
+        return entry.getQuotaBytes() != 0
+                || entry.getRequestsPerS() != 0
+                || !entry.getRetention().isEmpty();
     }
 
     static void checkThatNothingIsRestored(KvView view) throws IOException {

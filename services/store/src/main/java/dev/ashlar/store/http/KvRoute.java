@@ -2,7 +2,6 @@ package dev.ashlar.store.http;
 
 import java.util.Optional;
 import java.util.Set;
-
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;

@@ -99,7 +99,10 @@ public class LeaderReads {
 
     private void respond(PendingRequest pending, Replica replica, String found) {
         if (pending.claim()) {
-            pending.head(200, membership.name(), replica.kv().keys(pending.keyspace()).revision())
+            pending.head(
+                            200,
+                            membership.name(),
+                            replica.kv().keys(pending.keyspace()).revision())
                     .headers()
                     .set(HttpHeaders.CONTENT_TYPE, Headers.JSON)
                     .set(Headers.CONSISTENCY, Headers.LINEARIZABLE);

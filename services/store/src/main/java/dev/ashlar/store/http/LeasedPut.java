@@ -60,8 +60,10 @@ record LeasedPut(LeaseCalls calls, long lease, Optional<FencingToken> fence) {
                         served.accept(result(response.getResponses(0).getResponseTxn()));
                     } else {
                         RangeResponse lock = response.getResponses(0).getResponseRange();
-                        boolean isHeld = lock.getKvsCount() > 0 && lock.getKvs(0).getLease() != 0;
-                        refused.accept(fence.get().refusal(isHeld ? lock.getKvs(0).getCreateRevision() : 0));
+                        boolean isHeld =
+                                lock.getKvsCount() > 0 && lock.getKvs(0).getLease() != 0;
+                        refused.accept(
+                                fence.get().refusal(isHeld ? lock.getKvs(0).getCreateRevision() : 0));
                     }
                 },
                 refused);

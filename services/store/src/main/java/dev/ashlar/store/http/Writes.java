@@ -59,7 +59,8 @@ public class Writes {
      * @param leased present for a put that attaches its key to a lease
      * @param isReplay whether the request asks for the stored response only
      */
-    void write(PendingRequest exchange, KvCommand command, Optional<LeasedPut> leased, boolean isReplay, Author author) {
+    void write(
+            PendingRequest exchange, KvCommand command, Optional<LeasedPut> leased, boolean isReplay, Author author) {
         attempt(new Write(exchange, leased, isReplay, author, System.nanoTime()), command);
     }
 

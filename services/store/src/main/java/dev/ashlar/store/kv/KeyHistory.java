@@ -80,12 +80,18 @@ public record KeyHistory(long sinceMs, List<Change> changes, boolean more) {
         private boolean wants(HistoryEvent event) {
             return event.changesKey()
                     && (isPrefix ? event.key().startsWith(name) : event.key().equals(name))
-                    && wants(event.revision(), ByteString.copyFromUtf8(event.key()), event.item().isEmpty());
+                    && wants(
+                            event.revision(),
+                            ByteString.copyFromUtf8(event.key()),
+                            event.item().isEmpty());
         }
 
         /** Leaves out the keys that the HTTP API cannot name. */
         private boolean wants(Found found) {
-            return wants(found.version().getModRevision(), found.key(), found.version().getDeleted())
+            return wants(
+                            found.version().getModRevision(),
+                            found.key(),
+                            found.version().getDeleted())
                     && found.key().size() <= Limits.KEY_BYTES_MAX
                     && found.key().isValidUtf8();
         }

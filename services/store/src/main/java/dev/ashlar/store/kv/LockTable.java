@@ -185,7 +185,9 @@ final class LockTable {
         Optional<String> name = LockKeys.lockOfEntry(key, put.getLease());
         if (name.isPresent()
                 && held(name.get()).filter(lock -> lock.expiresAtMs() > timeMs).isPresent()
-                && keys.get(key).filter(entry -> entry.lease() == put.getLease()).isEmpty()) {
+                && keys.get(key)
+                        .filter(entry -> entry.lease() == put.getLease())
+                        .isEmpty()) {
             throw EtcdError.LOCK_HELD.exception();
         }
     }

@@ -223,7 +223,8 @@ final class ShardKeys {
         }
         if (command instanceof KvCommand.Renew && !(store instanceof TableStore)) {
             return Optional.of(new KvResult.Rejected(
-                    ErrorCode.NO_LEADER, "the shard is still being migrated. Nothing was changed; see `ashlar status`"));
+                    ErrorCode.NO_LEADER,
+                    "the shard is still being migrated. Nothing was changed; see `ashlar status`"));
         }
         return commands.refusal(command);
     }

@@ -156,8 +156,9 @@ final class KeyspaceRound {
         Optional<Look> last = Optional.ofNullable(looks.get(number));
         long keysFromMs = last.map(Look::keysFromMs).orElse(0L);
         // Each replaced ttl leaves a deleted row in the future. So a search goes beyond now only once the writes pause.
-        boolean looksAhead =
-                last.isEmpty() || last.get().seen == seen || nowMs - replica.kv().timeMs() >= STAMP_MS;
+        boolean looksAhead = last.isEmpty()
+                || last.get().seen == seen
+                || nowMs - replica.kv().timeMs() >= STAMP_MS;
         // Whatever is applied after this moment expires after it.
         long appliedMs = replica.kv().timeMs();
         return replica.kv().readKeyspace(number, keyspace -> {

@@ -356,7 +356,8 @@ public class Replicas {
      */
     public long logPosition() {
         RaftHost running = host;
-        boolean isUnusedCopy = all().isEmpty() && !unopened(why -> why == Why.OUTDATED).isEmpty();
+        boolean isUnusedCopy =
+                all().isEmpty() && !unopened(why -> why == Why.OUTDATED).isEmpty();
         return running == null || isUnusedCopy ? 0 : running.logPosition();
     }
 

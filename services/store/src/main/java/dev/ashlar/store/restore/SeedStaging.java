@@ -140,7 +140,8 @@ record SeedStaging(Seed seed, int shards, long freeBytesMin) {
                 && keyspace.restoreId().length() <= RESTORE_ID_CHARS_MAX
                 && keyspace.quotaBytes() >= 0
                 && keyspace.requestsPerS() >= 0
-                && (keyspace.retention().isEmpty() || HistoryRetention.of(keyspace.retention()).isPresent());
+                && (keyspace.retention().isEmpty()
+                        || HistoryRetention.of(keyspace.retention()).isPresent());
     }
 
     private Optional<String> markIn(int shard, Optional<String> mark) {

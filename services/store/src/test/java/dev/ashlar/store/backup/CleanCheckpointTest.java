@@ -1,8 +1,5 @@
 package dev.ashlar.store.backup;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -62,12 +59,16 @@ import dev.ashlar.store.kv.command.KvEnvelope;
 import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.kv.command.TxnOp;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 /** Every planted secret contains {@code SECRET}, as part of a key's name or of a value. */
 class CleanCheckpointTest {
     private static final long NOW_MS = 1_800_000_000_000L;
     private static final KeyspaceRef TEAM = new KeyspaceRef(1, true);
     private static final KeyspaceRef FORMER = new KeyspaceRef(2, true);
-    private static final Pattern SECRET = Pattern.compile("SECRET-(teamname|team|deleted|name|replaced|response|owner|former|revoked|)");
+    private static final Pattern SECRET =
+            Pattern.compile("SECRET-(teamname|team|deleted|name|replaced|response|owner|former|revoked|)");
     private static final BackupHeader HEADER = new BackupHeader("cluster", NOW_MS, "test", 1);
 
     private final OfflineStates states = new OfflineStates();
@@ -160,7 +161,9 @@ class CleanCheckpointTest {
                 new SeedReset(seed, true).run("id", NOW_MS, 1_000_000, Optional.empty());
 
                 try (KvView view = seed.reader().view()) {
-                    assertThat(view.get("replaced").orElseThrow().value()).asString().isEqualTo("stays");
+                    assertThat(view.get("replaced").orElseThrow().value())
+                            .asString()
+                            .isEqualTo("stays");
                     assertThat(view.countKeys()).isEqualTo(1);
                     assertThat(view.countKeys(TEAM.number())).isEqualTo(1);
                 }
@@ -220,7 +223,8 @@ class CleanCheckpointTest {
         state = states.open(directory.resolve("state"));
         apply(KeyspaceCommand.newBuilder().setMigration(Migration.newBuilder().setShared(hasOneShard)));
         for (String name : List.of("team", "former")) {
-            apply(KeyspaceCommand.newBuilder().setCreation(KeyspaceCreation.newBuilder().setName(name)));
+            apply(KeyspaceCommand.newBuilder()
+                    .setCreation(KeyspaceCreation.newBuilder().setName(name)));
         }
         KeyspaceRef table = KeyspaceRef.KEY_TABLE;
         // Its expiry is the last row of a table file, so RocksDB's manifest names it.
@@ -234,17 +238,16 @@ class CleanCheckpointTest {
         }
         state.snapshot().close();
 
-        KvCommand txn = new KvCommand.Txn(
-                List.of(),
-                List.of(new TxnOp.Get("read"), new TxnOp.Delete("read")),
-                List.of());
+        KvCommand txn =
+                new KvCommand.Txn(List.of(), List.of(new TxnOp.Get("read"), new TxnOp.Delete("read")), List.of());
         apply(KvCommandCodec.encode(KvEnvelope.of(txn, NOW_MS, Optional.of("retry"))));
         apply(table, new KvCommand.Lock("lock", "SECRET-owner", 60_000));
         apply(table, new KvCommand.Delete("SECRET-name", Precondition.NONE));
         apply(table, put("replaced", "stays", 0));
         apply(TEAM, put("replaced", "team stays", 0));
         apply(TEAM, new KvCommand.Delete("SECRET-teamname", Precondition.NONE));
-        apply(KeyspaceCommand.newBuilder().setDeletion(KeyspaceDeletion.newBuilder().setName("former")));
+        apply(KeyspaceCommand.newBuilder()
+                .setDeletion(KeyspaceDeletion.newBuilder().setName("former")));
         beginRevocation();
     }
 
@@ -259,7 +262,8 @@ class CleanCheckpointTest {
                     .setLease(7)));
         }
         apply(team.setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(7)));
-        assertThat(state.reader().readKeyspace(TEAM.number(), Keyspace::isRevoking)).isTrue();
+        assertThat(state.reader().readKeyspace(TEAM.number(), Keyspace::isRevoking))
+                .isTrue();
     }
 
     /** Searches the bytes of all files, and the decompressed rows and tombstones of the table files. */
@@ -292,12 +296,12 @@ class CleanCheckpointTest {
     }
 
     private static KvCommand put(String key, String value, long ttlMs) {
-        return new KvCommand.Put(
-                key, value.getBytes(StandardCharsets.UTF_8), "text/plain", Precondition.NONE, ttlMs);
+        return new KvCommand.Put(key, value.getBytes(StandardCharsets.UTF_8), "text/plain", Precondition.NONE, ttlMs);
     }
 
     private void apply(KeyspaceRef keyspace, KvCommand command) throws IOException {
-        apply(KvCommandCodec.encode(KvEnvelope.of(command, NOW_MS, Optional.empty()).in(keyspace)));
+        apply(KvCommandCodec.encode(
+                KvEnvelope.of(command, NOW_MS, Optional.empty()).in(keyspace)));
     }
 
     private void apply(KeyspaceCommand.Builder command) throws IOException {

@@ -1,7 +1,5 @@
 package dev.ashlar.store.backup;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -38,6 +36,8 @@ import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.KvSubmission;
 import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.legacy.Formats1To3;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** The time of a backup is the shard's, not that of the machine that writes it. */
 class ShardExportTest {

@@ -32,8 +32,7 @@ class KeyHistoryTest {
     @Test
     void hasTheChangesOfOneKeyNewestFirst() throws IOException {
         try (KvFixture kv = new KvFixture()) {
-            assertThat(read(kv, "k", Long.MAX_VALUE, 9, 99))
-                    .isEqualTo(new KeyHistory(0, List.of(), false));
+            assertThat(read(kv, "k", Long.MAX_VALUE, 9, 99)).isEqualTo(new KeyHistory(0, List.of(), false));
             kv.apply(KvFixture.put("k", "a"), KvFixture.put("other", "b"), KvFixture.put("k", "c"));
             kv.nowMs += 1_000;
             kv.apply(KvFixture.delete("k"), new KvCommand.Lock("k", "me", 5_000), KvFixture.put("k", "d"));
@@ -44,8 +43,7 @@ class KeyHistoryTest {
             assertThat(all.sinceMs()).isEqualTo(KvFixture.START_MS);
             assertThat(all.changes().getFirst().atMs()).isEqualTo(KvFixture.START_MS + 1_000);
             assertThat(all.more()).isFalse();
-            assertThat(changes(read(kv, "k", 5, 1, 99)))
-                    .containsExactly("4 gone");
+            assertThat(changes(read(kv, "k", 5, 1, 99))).containsExactly("4 gone");
         }
     }
 
@@ -56,15 +54,10 @@ class KeyHistoryTest {
                 kv.apply(KvFixture.put("k", value));
             }
 
-            assertThat(changes(read(kv, "k", Long.MAX_VALUE, 2, 99)))
-                    .containsExactly("3=3333", "2=2222");
-            assertThat(changes(read(kv, "k", Long.MAX_VALUE, 9, 8)))
-                    .containsExactly("3=3333", "2=2222");
-            assertThat(changes(read(kv, "k", Long.MAX_VALUE, 9, 1)))
-                    .containsExactly("3=3333");
-            assertThat(read(kv, "k", Long.MAX_VALUE, 9, 1)
-                            .more())
-                    .isTrue();
+            assertThat(changes(read(kv, "k", Long.MAX_VALUE, 2, 99))).containsExactly("3=3333", "2=2222");
+            assertThat(changes(read(kv, "k", Long.MAX_VALUE, 9, 8))).containsExactly("3=3333", "2=2222");
+            assertThat(changes(read(kv, "k", Long.MAX_VALUE, 9, 1))).containsExactly("3=3333");
+            assertThat(read(kv, "k", Long.MAX_VALUE, 9, 1).more()).isTrue();
         }
     }
 
@@ -118,7 +111,9 @@ class KeyHistoryTest {
     }
 
     private static List<String> previous(KvFixture kv, String key, long bytesMax) throws IOException {
-        return kv.shard.reader()
+        return kv
+                .shard
+                .reader()
                 .changes(new KeyHistory.Query(key, false, false, Long.MAX_VALUE, "", true, 9, bytesMax))
                 .changes()
                 .stream()

@@ -112,7 +112,8 @@ class KeyTableTest {
     }
 
     @Test
-    void aValueAboveTheLimitOfAPutExistsForConditionsReadsAndWatchesButIsInNoPageForTheLastRelease() throws IOException {
+    void aValueAboveTheLimitOfAPutExistsForConditionsReadsAndWatchesButIsInNoPageForTheLastRelease()
+            throws IOException {
         int bytes = Limits.STORED_VALUE_BYTES_MAX - 100;
         kv.one(KvFixture.put("grows", "small"));
         kv.etcd(command().setPut(put("grows", bytes)));

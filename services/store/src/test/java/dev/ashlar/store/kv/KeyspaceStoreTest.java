@@ -1,10 +1,5 @@
 package dev.ashlar.store.kv;
 
-import static dev.ashlar.store.kv.KvFixture.delete;
-import static dev.ashlar.store.kv.KvFixture.put;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -50,6 +45,11 @@ import dev.ashlar.store.kv.command.TxnResult;
 import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.kv.scan.ScanRequest;
+
+import static dev.ashlar.store.kv.KvFixture.delete;
+import static dev.ashlar.store.kv.KvFixture.put;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Commands and reads of the HTTP API in a keyspace that is not the key table. */
 class KeyspaceStoreTest {

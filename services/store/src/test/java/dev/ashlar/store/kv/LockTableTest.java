@@ -94,7 +94,8 @@ class LockTableTest {
                         .addSuccess(RequestOp.newBuilder()
                                 .setRequestTxn(TxnRequest.newBuilder()
                                         .addSuccess(RequestOp.newBuilder()
-                                                .setRequestPut(entry(5, "l/b", 11).getPut())))));
+                                                .setRequestPut(
+                                                        entry(5, "l/b", 11).getPut())))));
 
         assertThat(kv.refusal(entry(0, "l/a", 10))).as("format 4").isEmpty();
         assertThat(kv.refusal(entry(5, "l/a", 10))).as("an entry that exists").isEmpty();
@@ -108,7 +109,9 @@ class LockTableTest {
     private static KeyspaceCommand.Builder entry(int format, String key, long lease) {
         return KeyspaceCommand.newBuilder()
                 .setFormat(format)
-                .setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setLease(lease));
+                .setPut(PutRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8(key))
+                        .setLease(lease));
     }
 
     @Test

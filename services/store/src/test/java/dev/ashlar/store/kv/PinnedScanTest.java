@@ -87,9 +87,10 @@ class PinnedScanTest {
                 for (boolean reverse : List.of(false, true)) {
                     for (String to : List.of("", "k500", "k77", "\0")) {
                         String from = to.equals("k77") ? "k2" : "";
-                        NavigableMap<String, String> keys = then.getValue().subMap(from, true, to.isEmpty() ? "z" : to, false);
-                        ScanRequest first =
-                                new ScanRequest("", from, to, 1 + random.nextInt(400), reverse, false, Optional.empty());
+                        NavigableMap<String, String> keys =
+                                then.getValue().subMap(from, true, to.isEmpty() ? "z" : to, false);
+                        ScanRequest first = new ScanRequest(
+                                "", from, to, 1 + random.nextInt(400), reverse, false, Optional.empty());
                         assertThat(readAll(reader, first.at(then.getKey())))
                                 .as("%s at %d", first, then.getKey())
                                 .isEqualTo(List.copyOf((reverse ? keys.descendingMap() : keys).entrySet()));

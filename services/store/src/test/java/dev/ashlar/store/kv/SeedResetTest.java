@@ -1,7 +1,5 @@
 package dev.ashlar.store.kv;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -37,6 +35,8 @@ import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.kv.row.StoredKey;
 import dev.ashlar.store.kv.row.TableSource;
 import dev.ashlar.store.legacy.Formats1To3;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 class SeedResetTest {
     private static final long SAVED_MS = 1_800_000_000_000L;

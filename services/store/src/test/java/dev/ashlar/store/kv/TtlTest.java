@@ -1,9 +1,5 @@
 package dev.ashlar.store.kv;
 
-import static dev.ashlar.store.kv.KvFixture.START_MS;
-import static dev.ashlar.store.kv.KvFixture.put;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +37,10 @@ import dev.ashlar.store.kv.command.KvSubmission;
 import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.kv.command.TxnOp;
 import dev.ashlar.store.kv.row.Item;
+
+import static dev.ashlar.store.kv.KvFixture.START_MS;
+import static dev.ashlar.store.kv.KvFixture.put;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Keys with a ttl behave alike in the key table and in another keyspace. */
 @ParameterizedClass
@@ -90,10 +90,13 @@ class TtlTest {
         kv.nowMs += 1_000;
 
         for (long ttlMs : new long[] {60_000, 2_000}) {
-            KvResult renewed = apply(new KvCommand.Renew("key", new Precondition.AtRevision(written.revision()), ttlMs));
+            KvResult renewed =
+                    apply(new KvCommand.Renew("key", new Precondition.AtRevision(written.revision()), ttlMs));
 
             assertThat(renewed).isEqualTo(new KvResult.Written(written.revision(), false));
-            assertThat(row()).isEqualTo(before.toBuilder().setExpiresAtMs(kv.nowMs + ttlMs).build());
+            assertThat(row())
+                    .isEqualTo(
+                            before.toBuilder().setExpiresAtMs(kv.nowMs + ttlMs).build());
             assertThat(proposals(kv.nowMs + ttlMs - 1)).isEmpty();
             assertThat(proposals(kv.nowMs + ttlMs)).hasSize(1);
             assertThat(proposals(Long.MAX_VALUE)).hasSize(1);

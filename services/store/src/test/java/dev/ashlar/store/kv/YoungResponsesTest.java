@@ -244,8 +244,8 @@ class YoungResponsesTest {
         KeyspaceRef busy = create("busy", 0);
         KvResult first = apply(keyed("id", put("state", "old")).in(quiet));
         apply(keyed("document", put("document", "v".repeat(60_000))).in(busy));
-        KvCommand large = new KvCommand.Txn(
-                List.of(), List.of(new TxnOp.Delete("none"), new TxnOp.Get("document")), List.of());
+        KvCommand large =
+                new KvCommand.Txn(List.of(), List.of(new TxnOp.Delete("none"), new TxnOp.Get("document")), List.of());
         KvReader reader = kv.shard.reader();
 
         int admitted = 0;
@@ -293,8 +293,10 @@ class YoungResponsesTest {
             bytes[0] = 4;
             assertThat(KvCommandCodec.decode(bytes)).isEmpty();
         }
-        assertThat(KvCommandCodec.decode(HexFormat.of().parseHex("0500" + "00" + "02016200"))).isPresent();
-        assertThat(KvCommandCodec.decode(HexFormat.of().parseHex("0510" + "00" + "02016200"))).isEmpty();
+        assertThat(KvCommandCodec.decode(HexFormat.of().parseHex("0500" + "00" + "02016200")))
+                .isPresent();
+        assertThat(KvCommandCodec.decode(HexFormat.of().parseHex("0510" + "00" + "02016200")))
+                .isEmpty();
         assertThat(KvCommandCodec.decode(HexFormat.of().parseHex("0500" + "00" + "0e01" + "02016200")))
                 .isEmpty();
     }
@@ -354,7 +356,11 @@ class YoungResponsesTest {
                 }
                 for (int i = 0; i < due.size(); i++) {
                     boolean isLost = due.get(i).isReplay() && repeated.get(i).equals(KvResult.NOT_STORED);
-                    assertThat(repeated.get(i)).isEqualTo(isLost ? KvResult.NOT_STORED : firsts.get(due.get(i).write()));
+                    assertThat(repeated.get(i))
+                            .isEqualTo(
+                                    isLost
+                                            ? KvResult.NOT_STORED
+                                            : firsts.get(due.get(i).write()));
                     if (due.get(i).isReplay()) {
                         replaysFound.add(!isLost);
                     }

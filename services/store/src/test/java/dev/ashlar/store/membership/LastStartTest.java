@@ -1,6 +1,5 @@
 package dev.ashlar.store.membership;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import dev.ashlar.common.disk.DataDirectory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** An incarnation is valid only in the directory where it was written (S5). */
 class LastStartTest {

@@ -1,7 +1,5 @@
 package dev.ashlar.store.replica;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -39,6 +37,8 @@ import dev.ashlar.store.kv.command.KvEnvelope;
 import dev.ashlar.store.kv.command.KvSubmission;
 import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.legacy.Formats1To3;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Expiry of many keys of one shard at the same time. */
 class ExpiryLoopTest {

@@ -172,8 +172,7 @@ class BackupPipesTest {
         assertThat(ashlar(backup, "export", "--from", "-", "--keyspace", "team"))
                 .isEqualTo(1);
 
-        assertThat(out.toString(StandardCharsets.UTF_8))
-                .isEqualTo("""
+        assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo("""
                         {"export":"begin"}
                         {"op":"put","key":"app/db","text":"saved","content_type":"text/plain"}
                         {"export":"end","keys":1}

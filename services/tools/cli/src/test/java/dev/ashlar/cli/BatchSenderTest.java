@@ -70,7 +70,9 @@ class BatchSenderTest {
         }
         sender.send(List.of(item("a"), new BulkItem("line 2", "b", Map.of("idempotency_key", "mine"))));
 
-        assertThat(store.asked).extracting(asked -> asked.header(KEY) != null).containsExactly(false, false, true, false);
+        assertThat(store.asked)
+                .extracting(asked -> asked.header(KEY) != null)
+                .containsExactly(false, false, true, false);
         assertThat(store.asked)
                 .extracting(asked -> asked.body().contains("idempotency_key"))
                 .containsExactly(true, true, false, true);
@@ -84,7 +86,8 @@ class BatchSenderTest {
         assertThat(sender.send(TWO)).isEmpty();
 
         assertThat(store.asked.getLast().body()).doesNotContain("\"a\"", "replay");
-        assertThat(store.asked.getLast().header(KEY)).isNotEqualTo(store.asked.getFirst().header(KEY));
+        assertThat(store.asked.getLast().header(KEY))
+                .isNotEqualTo(store.asked.getFirst().header(KEY));
     }
 
     @Test
@@ -117,7 +120,9 @@ class BatchSenderTest {
 
         List<BatchSender.Refused> refused = sender.send(TWO);
 
-        assertThat(refused).extracting(one -> one.item().key() + " " + one.code()).containsExactly("b timeout");
+        assertThat(refused)
+                .extracting(one -> one.item().key() + " " + one.code())
+                .containsExactly("b timeout");
         assertThat(store.asked).hasSize(2);
         assertThat(store.asked.getLast().body()).startsWith("{\"replay\":true,");
     }

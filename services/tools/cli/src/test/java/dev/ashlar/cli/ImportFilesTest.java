@@ -385,7 +385,8 @@ class ImportFilesTest {
 
         assertThat(ashlar(directory, "--prune").exit()).isEqualTo(2);
         assertThat(ashlar(directory, "--prune", "--prefix", "app").exit()).isEqualTo(2);
-        assertThat(ashlar(directory, "--prune", "--prefix", "app/", "--if-absent").exit())
+        assertThat(ashlar(directory, "--prune", "--prefix", "app/", "--if-absent")
+                        .exit())
                 .isEqualTo(2);
         assertThat(ashlar(Path.of(""), "--prune", "--prefix", "app/").exit()).isEqualTo(2);
         assertThat(ashlar(empty, "--prune", "--prefix", "app/").err()).contains("--allow-empty");

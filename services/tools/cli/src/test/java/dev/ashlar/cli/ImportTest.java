@@ -48,11 +48,10 @@ class ImportTest {
                         + "{\"key\":\"b\",\"value\":\"/w==\",\"revision\":2,\"content_type\":\"x/y\",\"expires_in_ms\":5000}],\"cursor\":null}");
         Ran exported = Ran.ashlar("export", "-e", store.url());
         assertThat(exported.out())
-                .isEqualTo(
-                        "{\"export\":\"begin\"}\n"
-                                + "{\"op\":\"put\",\"key\":\"a\",\"text\":\"grün\",\"content_type\":\"text/plain\"}\n"
-                                + "{\"op\":\"put\",\"key\":\"b\",\"value\":\"/w==\",\"content_type\":\"x/y\",\"ttl\":\"5000ms\"}\n"
-                                + "{\"export\":\"end\",\"keys\":2}\n");
+                .isEqualTo("{\"export\":\"begin\"}\n"
+                        + "{\"op\":\"put\",\"key\":\"a\",\"text\":\"grün\",\"content_type\":\"text/plain\"}\n"
+                        + "{\"op\":\"put\",\"key\":\"b\",\"value\":\"/w==\",\"content_type\":\"x/y\",\"ttl\":\"5000ms\"}\n"
+                        + "{\"export\":\"end\",\"keys\":2}\n");
 
         try (FakeStore other = new FakeStore().answers(200, TWO)) {
             Ran ran = Ran.ashlar(Map.of(), exported.out(), "import", "-", "-e", other.url());

@@ -67,8 +67,10 @@ class KeyspaceTest {
     void aRetentionIsSentOnlyByCreate() {
         store.answers(200, "{\"keyspaces\":[]}");
 
-        assertThat(ashlar("keyspace", "compact", "team-a", "--retention", "1h").exit()).isEqualTo(2);
-        assertThat(ashlar("keyspace", "create", "team-a", "--retention", "72h").exit()).isZero();
+        assertThat(ashlar("keyspace", "compact", "team-a", "--retention", "1h").exit())
+                .isEqualTo(2);
+        assertThat(ashlar("keyspace", "create", "team-a", "--retention", "72h").exit())
+                .isZero();
 
         assertThat(store.asked)
                 .extracting(FakeStore.Asked::uri)
@@ -162,7 +164,9 @@ class KeyspaceTest {
                 {"keyspaces":[{"name":"a","quota_bytes":268435456},{"name":"b","quota_bytes":268435456}]}""", "table");
 
         assertThat(List.of(unlimited, tooLarge)).extracting(Ran::exit).containsOnly(0);
-        assertThat(unlimited.out()).contains("without a quota: a (no retention), b. ").doesNotContain("need disks");
+        assertThat(unlimited.out())
+                .contains("without a quota: a (no retention), b. ")
+                .doesNotContain("need disks");
         assertThat(tooLarge.out())
                 .contains("need disks of 1.5 GiB, and the smallest has 1.0 GiB")
                 .doesNotContain("without a quota");

@@ -65,7 +65,8 @@ class WholeListsTest {
     @Test
     void pruneSkipsNoInvalidItem() {
         Ran ran = ashlar(
-                "{\"key\":\"a\",\"text\":\"1\"}\n{\"key\":\"b\",\"text\":2}\n", "import - --prune --skip --prefix app/");
+                "{\"key\":\"a\",\"text\":\"1\"}\n{\"key\":\"b\",\"text\":2}\n",
+                "import - --prune --skip --prefix app/");
 
         assertThat(ran.err()).contains("invalid items: 1 of 2");
         assertThat(store.asked).isEmpty();

@@ -141,8 +141,8 @@ final class BackupJob {
                 if (!makesCheckpoints || !CheckpointDownload.suggestsLogicalBackup(refused)) {
                     throw refused;
                 }
-                System.out.println("backup: making a logical backup, since no store sends a checkpoint: "
-                        + refused.getMessage());
+                System.out.println(
+                        "backup: making a logical backup, since no store sends a checkpoint: " + refused.getMessage());
                 makesCheckpoints = false;
                 continue;
             } catch (IOException e) {

@@ -158,7 +158,10 @@ final class Planner {
                 .toList())) {
             BackupItem limits = limitsOf(each.source());
             keyspaces.add(new EmptySeed.Keyspace(
-                    each.target(), id, limits.keyspaceQuotaBytes(), Math.toIntExact(limits.keyspaceRequestsPerS()),
+                    each.target(),
+                    id,
+                    limits.keyspaceQuotaBytes(),
+                    Math.toIntExact(limits.keyspaceRequestsPerS()),
                     limits.keyspaceRetention()));
         }
         only.map(Selection::target)
@@ -507,7 +510,10 @@ final class Planner {
     private void setLimits(String name, BackupItem limits) {
         if (!is(name, State.UNFINISHED)) {
             steps.add(new Step.SetLimits(
-                    name, is(name, State.MISSING), limits.keyspaceQuotaBytes(), limits.keyspaceRequestsPerS(),
+                    name,
+                    is(name, State.MISSING),
+                    limits.keyspaceQuotaBytes(),
+                    limits.keyspaceRequestsPerS(),
                     limits.keyspaceRetention()));
         }
     }

@@ -230,7 +230,10 @@ class BackupJobTest {
     @ParameterizedTest
     @CsvSource({"503, disk_full, 0", "409, conflict, 0", "403, forbidden, 3"})
     void aLogicalBackupReplacesACheckpointThatCannotBeCleaned(int status, String code, int exit) throws IOException {
-        store.createContext("/v1/cluster", exchange -> FakeS3.send(exchange, 200, """
+        store.createContext(
+                "/v1/cluster",
+                exchange -> FakeS3.send(
+                        exchange, 200, """
                 {"cluster_id":"c","stores":[{"name":"s","http_address":"127.0.0.1:%d"}],"shards":[{"shard":0}]}
                 """.formatted(store.getAddress().getPort())));
         store.createContext("/v1/archive", exchange -> FakeS3.send(exchange, status, "{\"code\":\"" + code + "\"}"));

@@ -1,12 +1,5 @@
 package dev.ashlar.backup.restore;
 
-import static dev.ashlar.backup.Samples.backup;
-import static dev.ashlar.backup.Samples.item;
-import static dev.ashlar.backup.Samples.keyRow;
-import static dev.ashlar.backup.Samples.revisionRow;
-import static dev.ashlar.backup.Samples.silent;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +22,13 @@ import dev.ashlar.client.http.Connection;
 import dev.ashlar.client.http.Endpoints;
 import dev.ashlar.common.backup.BackupItem;
 import dev.ashlar.etcd.proto.SavedRow;
+
+import static dev.ashlar.backup.Samples.backup;
+import static dev.ashlar.backup.Samples.item;
+import static dev.ashlar.backup.Samples.keyRow;
+import static dev.ashlar.backup.Samples.revisionRow;
+import static dev.ashlar.backup.Samples.silent;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** A key returns with its ttl and content type, which its saved row lacks, or the restore names it. */
 class KeyspaceRestoreTest {

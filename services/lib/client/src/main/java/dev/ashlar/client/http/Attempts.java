@@ -41,8 +41,8 @@ final class Attempts {
     private static final long PAUSE_MS_MAX = 1_000;
     private static final long TRY_MS_MIN = 1_000;
     private static final long LAST_TRY_MS = 500;
-    private static final String TOO_LATE = "it was not sent again, since a retry after "
-            + RetryAge.LATE_MS / 1_000 + " s could be applied twice.";
+    private static final String TOO_LATE =
+            "it was not sent again, since a retry after " + RetryAge.LATE_MS / 1_000 + " s could be applied twice.";
 
     private final Transport transport;
     private final Connection connection;
@@ -145,8 +145,10 @@ final class Attempts {
                 }
                 Verdict verdict = Verdict.of(answer);
                 if (isReplay && !isStored(answer) && !mayBeStoredElsewhere(answer)) {
-                    throw Problem.unknown(call, TOO_LATE + " The request for its stored response got: "
-                            + Problem.parse(answer).detail());
+                    throw Problem.unknown(
+                            call,
+                            TOO_LATE + " The request for its stored response got: "
+                                    + Problem.parse(answer).detail());
                 }
                 if (call.writes() && verdict.leavesUnknown()) {
                     becomesUnknown(Problem.parse(answer).detail());

@@ -33,7 +33,8 @@ public record Connection(
     public static final String DEFAULT_KEYSPACE = "default";
 
     private static final Pattern KEYSPACE = Pattern.compile("[a-z]([-a-z0-9]{0,61}[a-z0-9])?");
-    private static final Pattern FOR_KEYS = Pattern.compile("/v1/(kv|ttl|txn|batch|watch|history|locks|leases)([/?]|$)");
+    private static final Pattern FOR_KEYS =
+            Pattern.compile("/v1/(kv|ttl|txn|batch|watch|history|locks|leases)([/?]|$)");
 
     public Connection {
         endpoints = List.copyOf(endpoints);

@@ -38,7 +38,8 @@ record KeyWrite(String item, boolean ifAbsent) {
         String type = headers.getOrDefault("Content-Type", "");
         if ((!put && !call.method().equals("DELETE"))
                 || !call.path().startsWith(KEYS)
-                || (query >= 0 && (!call.path().startsWith(TTL, query) || call.path().indexOf('&', query) >= 0))
+                || (query >= 0
+                        && (!call.path().startsWith(TTL, query) || call.path().indexOf('&', query) >= 0))
                 || call.idempotencyKey().isEmpty()
                 || call.body().orElse(new byte[0]).length > VALUE_BYTES_MAX
                 || !HEADERS.containsAll(headers.keySet())

@@ -65,7 +65,8 @@ public record LockRequests(String name, String owner, String ttl) {
     }
 
     private Call acquire(long waitMs, boolean keepsPlace) {
-        return call("POST", keepsPlace ? KEEPING_PLACE : JSON, Map.of("owner", owner, "ttl", ttl, "wait", waitMs + "ms"));
+        return call(
+                "POST", keepsPlace ? KEEPING_PLACE : JSON, Map.of("owner", owner, "ttl", ttl, "wait", waitMs + "ms"));
     }
 
     private Call call(String method, Map<String, String> headers, Map<String, String> body) {

@@ -63,8 +63,6 @@ public final class RetryAge {
             return false;
         }
         long ageMs = wallMs.getAsLong() - sinceMs;
-        return ageMs < 0
-                || Math.max(ageMs, TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - sinceNanos))
-                        >= LATE_MS;
+        return ageMs < 0 || Math.max(ageMs, TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - sinceNanos)) >= LATE_MS;
     }
 }

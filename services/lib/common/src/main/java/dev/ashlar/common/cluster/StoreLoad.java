@@ -40,7 +40,10 @@ public record StoreLoad(
     public StoreLoad {
         keyspaces = keyspaces == null
                 ? null
-                : keyspaces.stream().filter(Objects::nonNull).limit(KEYSPACES_MAX).toList();
+                : keyspaces.stream()
+                        .filter(Objects::nonNull)
+                        .limit(KEYSPACES_MAX)
+                        .toList();
     }
 
     /** A load without that of the keyspaces. */

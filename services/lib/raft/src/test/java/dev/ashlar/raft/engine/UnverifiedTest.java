@@ -1,8 +1,8 @@
 package dev.ashlar.raft.engine;
 
-import io.microraft.RaftRole;
 import java.util.List;
 
+import io.microraft.RaftRole;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

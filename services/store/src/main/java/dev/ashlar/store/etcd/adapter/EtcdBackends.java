@@ -278,8 +278,8 @@ public class EtcdBackends implements Backends, KeyspaceDirectory {
 
     /** The loads of the keyspaces that clients of this store use, by their numbers. */
     public Map<Integer, Load> loads() {
-        return backends.entrySet().stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, used -> used.getValue().load()));
+        return backends.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, used -> used.getValue()
+                .load()));
     }
 
     /** Whether host names that begin with a name mean this cluster, so that no keyspace can have it. */

@@ -3,7 +3,6 @@ package dev.ashlar.store.etcd.adapter;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 

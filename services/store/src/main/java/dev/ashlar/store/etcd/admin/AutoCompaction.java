@@ -83,9 +83,7 @@ public class AutoCompaction {
             CompactionSchedule schedule = Objects.requireNonNullElseGet(schedules.get(number), CompactionSchedule::new);
             kept.put(number, schedule);
             OptionalLong due = schedule.due(
-                    retention.of(entry),
-                    seen.get().revision(),
-                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+                    retention.of(entry), seen.get().revision(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
             // A compaction restarts the cleaning at the first key, so frequent ones would never reach the last keys.
             if (due.isPresent() && replica.leads() && !seen.get().isCleaning()) {
                 compactions.add(

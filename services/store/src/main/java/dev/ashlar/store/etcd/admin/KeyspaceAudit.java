@@ -1,10 +1,7 @@
 package dev.ashlar.store.etcd.admin;
 
-import static dev.ashlar.access.audit.LogLine.escape;
-
 import java.util.List;
 import java.util.Optional;
-
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -40,6 +37,8 @@ import dev.ashlar.store.audit.Change;
 import dev.ashlar.store.audit.EtcdChanges;
 import dev.ashlar.store.audit.KeySpan;
 import dev.ashlar.store.etcd.local.RequestedLimits;
+
+import static dev.ashlar.access.audit.LogLine.escape;
 
 /**
  * Translates calls for keyspaces into the {@link AuditLog}: changes of keyspaces, users and roles, and range deletions, also

@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.DELETE;
@@ -222,7 +221,8 @@ public class KeyspacesResource {
     @Parameter(
             name = "retention",
             in = ParameterIn.QUERY,
-            description = "History to keep, such as 30m or 10000rev; 0 for all; none for the stores' setting. A new keyspace has 1h",
+            description =
+                    "History to keep, such as 30m or 10000rev; 0 for all; none for the stores' setting. A new keyspace has 1h",
             schema = @Schema(type = SchemaType.STRING, pattern = "^(0|none|[1-9][0-9]{0,8}(s|m|h|rev))$"))
     @APIResponse(responseCode = "200", description = "The keyspace exists with these limits")
     @APIResponse(responseCode = "504", ref = "unknown")

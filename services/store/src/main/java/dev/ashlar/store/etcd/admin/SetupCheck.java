@@ -5,7 +5,6 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.List;
-
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -72,8 +71,8 @@ class SetupCheck {
 
     Future<KeyspaceSetup> of(String keyspace) {
         return backends.hasTeams().compose(hasTeams -> leader.report()
-                .compose(all -> vertx.executeBlocking(
-                        () -> collect(keyspace, hasTeams, isCompacted(keyspace, all)), false)));
+                .compose(all ->
+                        vertx.executeBlocking(() -> collect(keyspace, hasTeams, isCompacted(keyspace, all)), false)));
     }
 
     /** Whether the keyspace has a retention, or would get one at its creation. */

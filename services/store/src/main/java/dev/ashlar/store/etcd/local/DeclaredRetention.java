@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -53,7 +52,8 @@ public class DeclaredRetention {
             return HistoryRetention.ALL;
         }
         String otherwise = keyspace.getRetention().isEmpty() ? storeWide : keyspace.getRetention();
-        return now.byName().getOrDefault(keyspace.getName(), HistoryRetention.of(otherwise).orElse(HistoryRetention.ALL));
+        return now.byName()
+                .getOrDefault(keyspace.getName(), HistoryRetention.of(otherwise).orElse(HistoryRetention.ALL));
     }
 
     /** Whether the store-wide setting compacts the keyspaces that have no retention of their own. */

@@ -4,7 +4,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -91,7 +90,8 @@ public class LocalAdministration {
             throw EtcdError.TOO_MANY_REQUESTS.exception();
         }
         KeyspaceEntry ofNew = RequestedLimits.ofNewKeyspace(format, retention.isStoreWide());
-        return RequestedLimits.completed(request, replica.kv().keyspaces().byName().getOrDefault(request.getName(), ofNew));
+        return RequestedLimits.completed(
+                request, replica.kv().keyspaces().byName().getOrDefault(request.getName(), ofNew));
     }
 
     /** Runs the changes of one keyspace one after the other. A log entry sets all limits, so it could undo its predecessor. */

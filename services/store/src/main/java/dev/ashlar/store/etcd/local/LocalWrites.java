@@ -2,7 +2,6 @@ package dev.ashlar.store.etcd.local;
 
 import java.io.IOException;
 import java.util.function.IntPredicate;
-
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -103,26 +102,23 @@ public class LocalWrites {
         Context context = vertx.getOrCreateContext();
         long deadline = vertx.setTimer(Limits.WRITE_TIMEOUT_MS, late -> answer.tryFail(EtcdError.TIMEOUT.exception()));
         KeyspaceCommand stamped = KeyspaceSubmission.stamped(command, replica.nowMs(), store.format());
-        replica.group()
-                .submit(new KeyspaceSubmission(
-                        stamped, term, new KeyspaceSubmission.Callback() {
-                            @Override
-                            public void applied(Applied applied) {
-                                context.runOnContext(now -> answer.tryComplete(applied));
-                            }
+        replica.group().submit(new KeyspaceSubmission(stamped, term, new KeyspaceSubmission.Callback() {
+            @Override
+            public void applied(Applied applied) {
+                context.runOnContext(now -> answer.tryComplete(applied));
+            }
 
-                            @Override
-                            public void refused(EtcdException error) {
-                                context.runOnContext(now -> answer.tryFail(error));
-                            }
+            @Override
+            public void refused(EtcdException error) {
+                context.runOnContext(now -> answer.tryFail(error));
+            }
 
-                            @Override
-                            public void failed(Command.Failure failure) {
-                                context.runOnContext(now -> answer.tryFail(Failure.of(replica.shard(), failure)
-                                        .etcdError()
-                                        .exception()));
-                            }
-                        }));
+            @Override
+            public void failed(Command.Failure failure) {
+                context.runOnContext(now -> answer.tryFail(
+                        Failure.of(replica.shard(), failure).etcdError().exception()));
+            }
+        }));
         return answer.future().onComplete(done -> vertx.cancelTimer(deadline));
     }
 }

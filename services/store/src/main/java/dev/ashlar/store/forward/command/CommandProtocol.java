@@ -125,7 +125,9 @@ public class CommandProtocol implements Protocol<CommandCall, KvResult> {
     /** The time that the keyed writes of a message have spent in the store that sent it; 0 if that does not say. */
     public static long ageNanos(MultiMap headers) {
         String ageMs = headers.get(AGE);
-        return ageMs == null || !NUMBER.matcher(ageMs).matches() ? 0 : TimeUnit.MILLISECONDS.toNanos(Long.parseLong(ageMs));
+        return ageMs == null || !NUMBER.matcher(ageMs).matches()
+                ? 0
+                : TimeUnit.MILLISECONDS.toNanos(Long.parseLong(ageMs));
     }
 
     @Override
@@ -133,7 +135,9 @@ public class CommandProtocol implements Protocol<CommandCall, KvResult> {
         MultiMap headers = MultiMap.caseInsensitiveMultiMap();
         long ageMs = 0;
         for (CommandCall call : calls) {
-            ageMs = call.attempt().isPresent() ? Math.max(ageMs, call.attempt().get().ageMs()) : ageMs;
+            ageMs = call.attempt().isPresent()
+                    ? Math.max(ageMs, call.attempt().get().ageMs())
+                    : ageMs;
         }
         if (ageMs > 0) {
             headers.set(AGE, Long.toString(ageMs));

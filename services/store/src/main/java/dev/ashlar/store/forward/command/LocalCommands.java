@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -131,17 +130,22 @@ public class LocalCommands {
                 && LockGuard.applies(replica, replicas.format(), call)) {
             guard.acquire(replica, replicas.format(), lock, told);
         } else {
-            withMemory(expectedMemory(replica, call), call.keyspace(), collector, told, () -> LogGate.submit(
-                    replica,
-                    call,
-                    KvSubmission.of(
-                            call.command(),
-                            replicas.format(),
-                            replica.nowMs(),
-                            call.idempotencyKey(),
-                            call.fence(),
-                            call.keyspace(),
-                            told)));
+            withMemory(
+                    expectedMemory(replica, call),
+                    call.keyspace(),
+                    collector,
+                    told,
+                    () -> LogGate.submit(
+                            replica,
+                            call,
+                            KvSubmission.of(
+                                    call.command(),
+                                    replicas.format(),
+                                    replica.nowMs(),
+                                    call.idempotencyKey(),
+                                    call.fence(),
+                                    call.keyspace(),
+                                    told)));
         }
     }
 

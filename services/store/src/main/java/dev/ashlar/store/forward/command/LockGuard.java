@@ -120,9 +120,9 @@ class LockGuard {
     }
 
     private static Optional<LockHolder> etcdHolder(Replica replica, KvCommand.Lock lock) throws IOException {
-        return replica.kv().readKeyspace(Keyspaces.DEFAULT, view -> new LeasedLocks(
-                        view, Keyspaces.DEFAULT, replica.nowMs())
-                .etcdHolder(lock.name()));
+        return replica.kv()
+                .readKeyspace(Keyspaces.DEFAULT, view -> new LeasedLocks(view, Keyspaces.DEFAULT, replica.nowMs())
+                        .etcdHolder(lock.name()));
     }
 
     private static KvResult refusal(LockHolder holder) {

@@ -220,8 +220,8 @@ public class BatchRoute {
     /** Submits the writes of a shard as one command under the idempotency key of their batch. */
     private BatchPipe.Submit submitter(KeyScope scope, Optional<String> key, boolean isReplay) {
         return (shard, writes, done) -> {
-            KvCommand batch =
-                    new KvCommand.Batch(writes.stream().map(CommandCall::command).toList());
+            KvCommand batch = new KvCommand.Batch(
+                    writes.stream().map(CommandCall::command).toList());
             CommandCall call = new CommandCall(batch, key, writes.getFirst().fence(), scope.keyspace());
             commands.submit(
                     shard,

@@ -57,7 +57,8 @@ public final class HttpChanges {
 
     private void applied(KvCommand command, KvResult result) {
         switch (result) {
-            case KvResult.Written written when command instanceof KvCommand.Put put -> put(put.key(), written.revision());
+            case KvResult.Written written
+            when command instanceof KvCommand.Put put -> put(put.key(), written.revision());
             case KvResult.Deleted(long revision) -> deletion(BatchItem.key(command), revision);
             case KvResult.BatchDone(List<KvResult> results)
             when command instanceof KvCommand.Batch(List<KvCommand> writes) -> {

@@ -282,9 +282,9 @@ public class KeyspaceLocks {
         /** Keeps the waiter's lease alive. If the lease has ended, the next step enters the queue again. */
         private void stay() {
             if (stayTimer < 0) {
-                stayTimer = vertx.setPeriodic(STAY_MS, now -> queue.stay(lock.owner())
-                        .otherwise(false)
-                        .onSuccess(stays -> {
+                stayTimer = vertx.setPeriodic(
+                        STAY_MS,
+                        now -> queue.stay(lock.owner()).otherwise(false).onSuccess(stays -> {
                             if (!stays) {
                                 step();
                             }

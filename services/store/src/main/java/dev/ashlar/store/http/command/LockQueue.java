@@ -109,8 +109,7 @@ final class LockQueue {
 
     /** Reads the holder, or else the first waiter. */
     Future<Optional<Front>> front() {
-        return hold().compose(hold ->
-                hold.isPresent() ? Future.succeededFuture(hold) : read("").compose(this::front));
+        return hold().compose(hold -> hold.isPresent() ? Future.succeededFuture(hold) : read("").compose(this::front));
     }
 
     Future<Optional<Front>> front(State state) {
@@ -166,7 +165,11 @@ final class LockQueue {
                             ErrorCode.CONFLICT,
                             "the key '" + lockKey.toStringUtf8() + "' is not a lock, since it lacks a lease or an"
                                     + " owner. Nothing was changed; delete the key, or give the lock another name"));
-            return hold(owner, key.getCreateRevision(), key.getLease(), key.getValue().toStringUtf8());
+            return hold(
+                    owner,
+                    key.getCreateRevision(),
+                    key.getLease(),
+                    key.getValue().toStringUtf8());
         });
     }
 
@@ -191,12 +194,10 @@ final class LockQueue {
         ByteString place = placeOf(owner);
         return grant(lease, WAITING_TTL_S)
                 .mapEmpty()
-                .recover(failed -> is(failed, ErrorCode.EXISTS)
-                        ? keepAlive(lease).mapEmpty()
-                        : Future.failedFuture(failed))
-                .compose(_ -> txn(TxnRequest.newBuilder()
-                        .addCompare(createdAt(place, 0))
-                        .addSuccess(put(place, owner, lease))))
+                .recover(failed ->
+                        is(failed, ErrorCode.EXISTS) ? keepAlive(lease).mapEmpty() : Future.failedFuture(failed))
+                .compose(_ -> txn(
+                        TxnRequest.newBuilder().addCompare(createdAt(place, 0)).addSuccess(put(place, owner, lease))))
                 .recover(failed ->
                         is(failed, ErrorCode.LEASE_NOT_FOUND) ? Future.succeededFuture() : Future.failedFuture(failed));
     }
@@ -282,7 +283,9 @@ final class LockQueue {
                         ? Future.succeededFuture(Optional.empty())
                         : Future.failedFuture(failed))
                 .andThen(done -> {
-                    if (done.failed() ? !is(done.cause(), ErrorCode.TIMEOUT) : done.result().isEmpty()) {
+                    if (done.failed()
+                            ? !is(done.cause(), ErrorCode.TIMEOUT)
+                            : done.result().isEmpty()) {
                         revoke(lease);
                     }
                 });

@@ -143,8 +143,8 @@ public class LockRoute {
             return;
         }
         int shard = ShardHash.shardOf(name, scope.shards());
-        LeaderReads.Query holder =
-                replica -> replica.kv().lockHolder(name, replica.nowMs()).map(held -> LockJson.holder(name, held, shard));
+        LeaderReads.Query holder = replica ->
+                replica.kv().lockHolder(name, replica.nowMs()).map(held -> LockJson.holder(name, held, shard));
         reads.read(request, name, shard, holder, NOT_HELD);
     }
 

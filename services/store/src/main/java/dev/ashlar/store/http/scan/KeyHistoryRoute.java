@@ -81,15 +81,24 @@ public class KeyHistoryRoute {
                 VALUE_BYTES_MAX);
         int shards = scope.shards();
         int shard = one ? ShardHash.shardOf(name, shards) : query.number("shard", 0, shards - 1, 0);
-        reads.read(request, scope.keyspace(), name, shard, replica -> run(scope.keyspace(), () -> {
-            try {
-                KeyHistory history = replica.kv().keys(scope.keyspace()).changes(wanted);
-                return one ? ScanJson.history(name, history, shard) : ScanJson.changes(name, history, shard, shards);
-            } catch (IOException unreadable) {
-                throw new ApiException(
-                        ErrorCode.NO_LEADER, "the history cannot be read here: " + unreadable.getMessage(), 1_000);
-            }
-        }));
+        reads.read(
+                request,
+                scope.keyspace(),
+                name,
+                shard,
+                replica -> run(scope.keyspace(), () -> {
+                    try {
+                        KeyHistory history = replica.kv().keys(scope.keyspace()).changes(wanted);
+                        return one
+                                ? ScanJson.history(name, history, shard)
+                                : ScanJson.changes(name, history, shard, shards);
+                    } catch (IOException unreadable) {
+                        throw new ApiException(
+                                ErrorCode.NO_LEADER,
+                                "the history cannot be read here: " + unreadable.getMessage(),
+                                1_000);
+                    }
+                }));
     }
 
     private CompletableFuture<String> run(KeyspaceRef keyspace, Supplier<String> read) {

@@ -45,7 +45,9 @@ public final class KvScan {
      */
     public ScanPage run(KeySource newest, Optional<TableSource> table) throws IOException {
         long wanted = request.revision().orElse(ScanRequest.NEWEST);
-        long now = request.revision().isPresent() && table.isPresent() ? table.get().revision() : 0;
+        long now = request.revision().isPresent() && table.isPresent()
+                ? table.get().revision()
+                : 0;
         if (wanted == ScanRequest.NEWEST || wanted == now) {
             return page(newest, now);
         }

@@ -1,7 +1,5 @@
 package dev.ashlar.store.etcd.local;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.store.config.HistoryRetention;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 class DeclaredRetentionTest {
     @TempDir

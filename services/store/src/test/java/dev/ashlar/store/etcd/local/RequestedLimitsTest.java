@@ -1,11 +1,11 @@
 package dev.ashlar.store.etcd.local;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.ashlar.etcd.proto.KeyspaceCreation;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 class RequestedLimitsTest {
     @ParameterizedTest

@@ -23,7 +23,8 @@ class ScanParametersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"limit=0", "limit=10001", "cursor=!!", "cursor=AA", "reverse=maybe", "keys=1", "revision=1"})
+    @ValueSource(
+            strings = {"limit=0", "limit=10001", "cursor=!!", "cursor=AA", "reverse=maybe", "keys=1", "revision=1"})
     void refusesBadParameters(String query) {
         assertThatThrownBy(() -> ScanParameters.parseList(query)).isInstanceOf(ApiException.class);
     }

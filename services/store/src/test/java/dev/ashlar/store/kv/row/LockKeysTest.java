@@ -29,9 +29,7 @@ class LockKeysTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock = """
+    @CsvSource(delimiter = '|', textBlock = """
             {"owner":"me","id":"1"}             | me
             {"id":{"owner":"no"},"owner":"me"}  | me
             {"owner":""}                        | ''

@@ -21,7 +21,8 @@ class TimeToLiveTest {
 
     private static final long HOUR_MS = 3_600_000;
 
-    private final Http http = new Http(SHARED.cluster().stores().getFirst().ports().url(), "");
+    private final Http http =
+            new Http(SHARED.cluster().stores().getFirst().ports().url(), "");
 
     private static String base(String kind) {
         return kind.equals("/v1") ? kind : "/v1/keyspaces/" + (kind.equals("named") ? SHARED.keyspace() : kind);
@@ -98,8 +99,8 @@ class TimeToLiveTest {
                         http.send("POST", base + "/ttl/refused/lasting?ttl=9h", ""),
                         http.send("POST", base + "/ttl/refused/missing?ttl=9h", ""),
                         http.send("POST", base + "/ttl/refused/brief?ttl=9h", "", "If-Match", "\"999999999\""))
-                .forEach(refusal -> assertThat(refusal.is(412).json().path("code").asText())
-                        .isEqualTo("revision_mismatch"));
+                .forEach(refusal ->
+                        assertThat(refusal.is(412).json().path("code").asText()).isEqualTo("revision_mismatch"));
         for (String query : List.of("", "?ttl=0s", "?ttl=9", "?ttl=366d", "?ttl=9h&lease=1")) {
             http.send("POST", base + "/ttl/refused/brief" + query, "").is(400);
         }
@@ -119,7 +120,9 @@ class TimeToLiveTest {
         http.send("PUT", base + "/kv/member?ttl=1h", "v").is(507);
         http.send("PUT", base + "?requests_per_s=1", "").is(200);
         SHARED.cluster()
-                .await("the rate limit", () -> http.send("GET", base + "/kv/member", "").status() == 429);
+                .await(
+                        "the rate limit",
+                        () -> http.send("GET", base + "/kv/member", "").status() == 429);
 
         for (int i = 0; i < 20; i++) {
             http.post(base + "/ttl/member?ttl=1h", "");

@@ -58,7 +58,10 @@ final class MarkedWrites implements AutoCloseable {
         for (String keyspace : List.of("team-a", "team-b")) {
             cluster.await(
                     "the keyspace " + keyspace,
-                    () -> first.send("PUT", "/v1/keyspaces/" + keyspace + "?quota_bytes=0", "").status() / 100 == 2);
+                    () -> first.send("PUT", "/v1/keyspaces/" + keyspace + "?quota_bytes=0", "")
+                                            .status()
+                                    / 100
+                            == 2);
         }
         Random random = new Random(seed);
         start(

@@ -1,7 +1,5 @@
 package dev.ashlar.acceptance.backup;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -17,6 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.acceptance.backup.AshlarCli.Ran;
 import dev.ashlar.acceptance.cluster.ClusterSize;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** A restore whose count lacks a single key leaves the keys closed, and its advice brings all data back. */
 @Tag("checkpoints")

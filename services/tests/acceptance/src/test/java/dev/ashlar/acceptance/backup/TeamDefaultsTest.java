@@ -1,7 +1,5 @@
 package dev.ashlar.acceptance.backup;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,13 +16,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 import dev.ashlar.acceptance.cluster.ClusterSize;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 /** What a team gets that sets nothing: limits, which a restore keeps, and nightly backups without its deleted secrets. */
 @Tag("checkpoints")
 class TeamDefaultsTest {
     private static final ClusterSize SIZE = new ClusterSize(1, 1, 1);
     private static final List<String> SECRETS = List.of("q7Lw9ZxK2mVb4RtY", "H3nc8JdP5sGf1UeA", "o6Bi0WlT7yXk2CvM");
-    private static final Map<String, String> LIMITS = Map.of(
-            "default", "0 1h", "team", "134217728 1h", "unlimited", "0 0", "brief", "1048576 1rev");
+    private static final Map<String, String> LIMITS =
+            Map.of("default", "0 1h", "team", "134217728 1h", "unlimited", "0 0", "brief", "1048576 1rev");
 
     @TempDir
     private Path directory;
@@ -36,7 +36,8 @@ class TeamDefaultsTest {
         try (CheckpointCluster source = CheckpointCluster.formed("team-defaults-source", SIZE)) {
             source.ashlar("keyspace", "create", "team").ends(0);
             source.ashlar("keyspace", "create", "former").ends(0);
-            source.ashlar("keyspace", "create", "unlimited", "--quota", "0", "--retention", "none").ends(0);
+            source.ashlar("keyspace", "create", "unlimited", "--quota", "0", "--retention", "none")
+                    .ends(0);
             source.ashlar("keyspace", "create", "brief", "--retention", "1rev").ends(0);
             source.ashlar("keyspace", "create", "brief", "--quota", "1MiB").ends(0);
             source.ashlar("keyspace", "create", "unlimited", "--rate", "100").ends(0);
@@ -46,11 +47,17 @@ class TeamDefaultsTest {
             source.ashlar("backup", logical).ends(0);
 
             assertThat(limits(source)).isEqualTo(LIMITS);
-            assertThat(source.ashlar("status", "--check").ends(0)).contains("without a quota: unlimited (no retention)");
+            assertThat(source.ashlar("status", "--check").ends(0))
+                    .contains("without a quota: unlimited (no retention)");
             source.cluster()
                     .await(
                             "the compaction by the stored retention",
-                            () -> source.apis().keyspaces().get("brief").path("bytes").asLong() < 30_000);
+                            () -> source.apis()
+                                            .keyspaces()
+                                            .get("brief")
+                                            .path("bytes")
+                                            .asLong()
+                                    < 30_000);
             for (String name : List.of("unlimited", "brief")) {
                 source.ashlar("keyspace", "delete", name).ends(0);
                 source.ashlar("restore", logical, "--only-keyspace", name).ends(0);
@@ -63,7 +70,10 @@ class TeamDefaultsTest {
                 target.ashlar("restore", file).ends(0);
 
                 assertThat(limits(target)).isEqualTo(LIMITS);
-                target.apis().http().send("GET", "/v1/keyspaces/team/kv/other", "").is(200);
+                target.apis()
+                        .http()
+                        .send("GET", "/v1/keyspaces/team/kv/other", "")
+                        .is(200);
             }
         }
     }
@@ -74,7 +84,9 @@ class TeamDefaultsTest {
             source.apis().put(keys.get(i), SECRETS.get(i));
         }
         source.apis().put("/v1/keyspaces/team/kv/other", "1");
-        assertThat(nightlyBackup(source, "before")).content(StandardCharsets.ISO_8859_1).contains(SECRETS);
+        assertThat(nightlyBackup(source, "before"))
+                .content(StandardCharsets.ISO_8859_1)
+                .contains(SECRETS);
         for (String path : List.of(keys.get(0), keys.get(1), "/v1/keyspaces/former")) {
             source.apis().http().send("DELETE", path, "").is(204);
         }
@@ -87,7 +99,9 @@ class TeamDefaultsTest {
         environment.put("ASHLAR_CHECKPOINT", "true");
         assertThat(AshlarCli.runJob(environment, "backup", claim).ends(0)).contains("received a checkpoint");
         try (Stream<Path> files = Files.list(claim)) {
-            return files.filter(file -> file.toString().endsWith(".backup")).findFirst().orElseThrow();
+            return files.filter(file -> file.toString().endsWith(".backup"))
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 
@@ -95,6 +109,7 @@ class TeamDefaultsTest {
         return cluster.apis().keyspaces().values().stream()
                 .collect(Collectors.toMap(
                         each -> each.path("name").asText(),
-                        each -> each.path("quota_bytes").asText() + " " + each.path("retention").asText()));
+                        each -> each.path("quota_bytes").asText() + " "
+                                + each.path("retention").asText()));
     }
 }

@@ -106,7 +106,8 @@ class ImportCommandTest {
         team.reading("a=1\nab=2").ok("import - --format env");
         ashlar.ok("backup " + folder.resolve("backup"));
 
-        assertThat(team.ok("export a --exact --from " + folder.resolve("backup")).lines())
+        assertThat(team.ok("export a --exact --from " + folder.resolve("backup"))
+                        .lines())
                 .hasSize(3)
                 .contains(team.ok("export").lines().toList().get(1));
     }

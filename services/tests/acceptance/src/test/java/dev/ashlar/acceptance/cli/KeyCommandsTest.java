@@ -32,7 +32,9 @@ class KeyCommandsTest {
         return Stream.of(
                 Named.of("one shard", Shell.of(SHARED.cluster())),
                 Named.of("three shards", Shell.of(SHARDED.cluster())),
-                Named.of("default beside three shards", Shell.of(SHARDED.cluster()).with("ASHLAR_KEYSPACE", "default")),
+                Named.of(
+                        "default beside three shards",
+                        Shell.of(SHARDED.cluster()).with("ASHLAR_KEYSPACE", "default")),
                 Named.of("a keyspace", inNewKeyspace()));
     }
 

@@ -135,7 +135,9 @@ class RecipesTest {
         assertThat(failed.entry("job").map(Entry::text)).contains("1");
         assertThat(client.delete("job", held.ifRevision(first.revision()))).isPresent();
         assertThat(client.delete("job", held)).isEmpty();
-        assertThat(client.txn(otherwise, held.idempotencyKey("once-" + scope)).steps().getFirst())
+        assertThat(client.txn(otherwise, held.idempotencyKey("once-" + scope))
+                        .steps()
+                        .getFirst())
                 .isEqualTo(failed.steps().getFirst());
         assertThat(client.get("log").map(Entry::text)).contains("else");
         client.put("log", "kept", WriteOptions.NONE.holding(lock.fence()));
@@ -207,7 +209,8 @@ class RecipesTest {
     @Test
     void aHoldOfADeletedKeyspaceFencesNothingInItsSuccessor() {
         Http http = new Http(cluster.stores().getFirst().ports().url(), "");
-        AshlarClient client = Contender.builder(cluster.stores().getFirst().ports().url(), "twice")
+        AshlarClient client = Contender.builder(
+                        cluster.stores().getFirst().ports().url(), "twice")
                 .toLeaders(false)
                 .build();
         clients.add(client);
@@ -381,7 +384,8 @@ class RecipesTest {
                         "kv/put",
                         "{\"key\":\"%s\",\"value\":\"%s\"}"
                                 .formatted(
-                                        base64.encodeToString(("sizes/large" + "e".repeat(1_024)).getBytes(StandardCharsets.UTF_8)),
+                                        base64.encodeToString(
+                                                ("sizes/large" + "e".repeat(1_024)).getBytes(StandardCharsets.UTF_8)),
                                         base64.encodeToString(new byte[1])));
         AshlarClient writer = client(KEYSPACE);
         writer.put("sizes/small", "");

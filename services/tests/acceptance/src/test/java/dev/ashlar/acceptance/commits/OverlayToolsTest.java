@@ -1,8 +1,5 @@
 package dev.ashlar.acceptance.commits;
 
-import static dev.ashlar.acceptance.commits.Programs.ROOT;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -20,6 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static dev.ashlar.acceptance.commits.Programs.ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** The production overlay under a company's tools, as docs/operations/overlay.md describes it. */
 class OverlayToolsTest {

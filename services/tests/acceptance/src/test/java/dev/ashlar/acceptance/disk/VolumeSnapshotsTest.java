@@ -106,15 +106,23 @@ class VolumeSnapshotsTest {
             trusted.getLast().start();
 
             awaitValue(trusted, "before store-2");
-            assertThat(AshlarCli.run(stores.getFirst().ports().url(), "status", "--check").output()).contains("remove ASHLAR_TRUST_DISK");
-            assertThat(AshlarCli.run(stores.getFirst().ports().url(), "status", "--check").exit()).isNotZero();
+            assertThat(AshlarCli.run(stores.getFirst().ports().url(), "status", "--check")
+                            .output())
+                    .contains("remove ASHLAR_TRUST_DISK");
+            assertThat(AshlarCli.run(stores.getFirst().ports().url(), "status", "--check")
+                            .exit())
+                    .isNotZero();
         } finally {
             trusted.forEach(ServerProcess::kill);
         }
 
         stores.forEach(ServerProcess::start);
         awaitValue(stores, "before store-2");
-        cluster.await("health", () -> AshlarCli.run(stores.getFirst().ports().url(), "status", "--check").exit() == 0);
+        cluster.await(
+                "health",
+                () -> AshlarCli.run(stores.getFirst().ports().url(), "status", "--check")
+                                .exit()
+                        == 0);
     }
 
     private void start(String name, ClusterSize size) {
@@ -146,7 +154,9 @@ class VolumeSnapshotsTest {
         try {
             return !Files.exists(file)
                     ? 0
-                    : new ObjectMapper().readTree(file.toFile()).valueStream()
+                    : new ObjectMapper()
+                            .readTree(file.toFile())
+                            .valueStream()
                             .filter(mark -> mark.path("store").asText().startsWith(store.name() + "."))
                             .mapToLong(mark -> mark.path("log_position").asLong())
                             .sum();
@@ -157,7 +167,8 @@ class VolumeSnapshotsTest {
 
     private void awaitValue(List<ServerProcess> stores, String value) {
         for (ServerProcess store : stores) {
-            cluster.await("a read from " + store.name(), () -> client.get(store, KEY).status() == 200);
+            cluster.await(
+                    "a read from " + store.name(), () -> client.get(store, KEY).status() == 200);
             assertThat(client.get(store, KEY).text()).isEqualTo(value);
         }
     }

@@ -261,7 +261,8 @@ class KeyspaceTokensTest {
                 "app      DELETE /locks/app/job?owner=me    204")) {
             String[] cells = row.split(" +", -1);
             KeyspaceHttp http = new KeyspaceHttp(store, "team-a", tokens.get(cells[0]));
-            assertThat(http.send(cells[1], cells[2], cells[1].equals("POST") ? "{\"owner\":\"me\",\"ttl\":\"1h\"}" : ""))
+            assertThat(http.send(
+                            cells[1], cells[2], cells[1].equals("POST") ? "{\"owner\":\"me\",\"ttl\":\"1h\"}" : ""))
                     .as(row)
                     .startsWith(cells[3]);
         }

@@ -22,10 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import dev.ashlar.acceptance.cluster.Http;
-import dev.ashlar.acceptance.cluster.SharedCluster;
 import dev.ashlar.acceptance.backup.AshlarCli;
+import dev.ashlar.acceptance.cluster.Http;
 import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.acceptance.cluster.SharedCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -99,7 +99,11 @@ class ListsTest {
 
             String cursor = "";
             for (int store = 0; cursor != null; store++) {
-                JsonNode page = ok(store, "GET", "/kv?limit=40&prefix=" + prefix + "&reverse=" + reverse + "&cursor=" + cursor, "");
+                JsonNode page = ok(
+                        store,
+                        "GET",
+                        "/kv?limit=40&prefix=" + prefix + "&reverse=" + reverse + "&cursor=" + cursor,
+                        "");
                 assertThat(page.path("snapshot").asBoolean()).isTrue();
                 page.path("items").forEach(items::add);
                 cursor = page.path("cursor").textValue();
@@ -122,7 +126,11 @@ class ListsTest {
                     int first = balance(Http.parse(lines.readLine()));
                     move("stream/", 0);
 
-                    assertThat(first + lines.lines().map(Http::parse).mapToInt(Snapshots::balance).sum())
+                    assertThat(first
+                                    + lines.lines()
+                                            .map(Http::parse)
+                                            .mapToInt(Snapshots::balance)
+                                            .sum())
                             .isEqualTo(100);
                 }
             }
@@ -133,7 +141,8 @@ class ListsTest {
             fill("gone/", 3, 1);
             String list = "/kv?prefix=gone/&limit=1&cursor=";
             String pinned = ok(0, "GET", list, "").path("cursor").asText();
-            String released = ok(0, "GET", list + "&snapshot=false", "").path("cursor").asText();
+            String released =
+                    ok(0, "GET", list + "&snapshot=false", "").path("cursor").asText();
 
             ok(0, "DELETE", "/kv?prefix=gone/", "");
 
@@ -201,7 +210,10 @@ class ListsTest {
             etcdPut("large/b", 3, "");
 
             for (int store = 0; store < 3; store++) {
-                assertThat(ok(store, "GET", next, "").at("/items/0/value").asText().length())
+                assertThat(ok(store, "GET", next, "")
+                                .at("/items/0/value")
+                                .asText()
+                                .length())
                         .isEqualTo(2_000_000);
             }
             compact();
@@ -248,7 +260,8 @@ class ListsTest {
             assertThat(ashlar(0, "ls", "app/", "--count").strip()).isEqualTo("2");
             assertThat(ashlar(0, "export", "app/").contains("app/large")).isTrue();
             assertThat(ashlar(1, "diff", folder, "app/", "--prefix", "app/")).contains("app/large");
-            assertThat(ashlar(0, "import", folder, "--prefix", "app/", "--prune")).contains("deleted 1");
+            assertThat(ashlar(0, "import", folder, "--prefix", "app/", "--prune"))
+                    .contains("deleted 1");
         }
     }
 
@@ -319,12 +332,17 @@ class ListsTest {
             String lines = IntStream.range(0, 100_005)
                     .mapToObj(i -> "{\"op\":\"put\",\"key\":\"n/" + i + "\",\"text\":\"\"}\n")
                     .collect(Collectors.joining());
-            assertThat(send(0, "POST", "/batch", lines, "Content-Type", LINES[1]).contains("\"code\""))
+            assertThat(send(0, "POST", "/batch", lines, "Content-Type", LINES[1])
+                            .contains("\"code\""))
                     .isFalse();
 
             JsonNode first = ok(0, "GET", "/kv?prefix=n/&count=true", "");
             ok(0, "PUT", "/kv/n/later", "");
-            JsonNode last = ok(0, "GET", "/kv?prefix=n/&count=true&cursor=" + first.path("cursor").asText(), "");
+            JsonNode last = ok(
+                    0,
+                    "GET",
+                    "/kv?prefix=n/&count=true&cursor=" + first.path("cursor").asText(),
+                    "");
 
             assertThat(first.path("count").asLong()).isEqualTo(100_000);
             assertThat(last).hasToString("{\"items\":[],\"count\":5,\"cursor\":null,\"snapshot\":true}");

@@ -41,14 +41,15 @@ public record Contest(LocalCluster cluster, String root, String name) {
             Http.Response held = until(List.of(200), "POST", "/locks/" + name, body, "Ashlar-Keep-Place", "true");
             String fence = name + "=" + held.json().path("fencing_token");
             until(List.of(200, 201), "PUT", "/kv/fenced-" + name, owner, "Ashlar-Fencing", fence);
-            return () ->
-                    until(List.of(204, 412), "DELETE", "/locks/" + name + "?owner=" + owner, "", "Ashlar-Fencing", fence);
+            return () -> until(
+                    List.of(204, 412), "DELETE", "/locks/" + name + "?owner=" + owner, "", "Ashlar-Fencing", fence);
         };
     }
 
     /** {@code etcdctl lock}, which is Go's {@code Mutex}, in the keyspace {@code default}. */
     public Contender etcdctl(Path directory) {
-        String etcdctl = Path.of(Guide.program("ETCD")).resolveSibling("etcdctl").toString();
+        String etcdctl =
+                Path.of(Guide.program("ETCD")).resolveSibling("etcdctl").toString();
         List<String> endpoints = cluster.stores().stream()
                 .map(store -> "127.0.0.1:" + store.etcdPort())
                 .toList();

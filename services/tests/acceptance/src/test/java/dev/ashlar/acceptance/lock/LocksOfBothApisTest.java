@@ -40,8 +40,10 @@ class LocksOfBothApisTest {
         String keyspace = SHARED.keyspace();
         String root = "/v1/keyspaces/" + keyspace;
         long lease = grant(keyspace);
-        http().send("PUT", root + "/kv/session?lease=" + Long.toHexString(lease), "").is(201);
-        String campaign = "{\"name\":\"%s\",\"lease\":%d,\"value\":\"%s\"}".formatted(base64("job"), lease, base64("me"));
+        http().send("PUT", root + "/kv/session?lease=" + Long.toHexString(lease), "")
+                .is(201);
+        String campaign =
+                "{\"name\":\"%s\",\"lease\":%d,\"value\":\"%s\"}".formatted(base64("job"), lease, base64("me"));
         assertThat(call(keyspace, "election/campaign", campaign).has("leader")).isTrue();
         String owner = "etcd:%016x".formatted(lease);
 
@@ -136,7 +138,8 @@ class LocksOfBothApisTest {
     }
 
     private static long grant(String keyspace) {
-        return Long.parseLong(call(keyspace, "lease/grant", "{\"TTL\":600}").path("ID").asText());
+        return Long.parseLong(
+                call(keyspace, "lease/grant", "{\"TTL\":600}").path("ID").asText());
     }
 
     private static void revoke(String keyspace, long lease) {

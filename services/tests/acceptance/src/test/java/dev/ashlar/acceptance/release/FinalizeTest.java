@@ -1,8 +1,5 @@
 package dev.ashlar.acceptance.release;
 
-import static dev.ashlar.acceptance.release.MixedCluster.eventually;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +16,9 @@ import dev.ashlar.acceptance.cluster.ServerProcess;
 import dev.ashlar.acceptance.cluster.Settings;
 import dev.ashlar.acceptance.cluster.Unavailable;
 import dev.ashlar.launch.Programs;
+
+import static dev.ashlar.acceptance.release.MixedCluster.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * The calls of data format 5 are refused while the last release can return. They work on every store as soon as
@@ -133,7 +133,8 @@ class FinalizeTest {
         ServerProcess store = cluster.stores().getLast();
         store.kill();
         store.startFrom(Release.LAST.services());
-        cluster.await("the last release to refuse the disk", () -> store.exitValue().isPresent());
+        cluster.await(
+                "the last release to refuse the disk", () -> store.exitValue().isPresent());
         assertThat(store.logContains("has format 5, this version reads formats up to 4"))
                 .isTrue();
     }

@@ -62,7 +62,8 @@ class RecipesOnLastReleaseTest {
     }
 
     private static void checkAdviceInAKeyspace(LocalCluster cluster, String url) {
-        try (AshlarClient team = AshlarClient.builder().endpoints(url).keyspace("team").build()) {
+        try (AshlarClient team =
+                AshlarClient.builder().endpoints(url).keyspace("team").build()) {
             Registration registration = team.register("member", "", Duration.ofHours(1));
             cluster.await("the refusal", () -> registration.failure().isPresent());
 

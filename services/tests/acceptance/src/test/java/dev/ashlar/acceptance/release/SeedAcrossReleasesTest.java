@@ -1,7 +1,5 @@
 package dev.ashlar.acceptance.release;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +21,8 @@ import dev.ashlar.acceptance.cluster.ServerProcess;
 import dev.ashlar.acceptance.cluster.Settings;
 import dev.ashlar.acceptance.cluster.Unavailable;
 import dev.ashlar.launch.Programs;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * A waiting store of one version is restored from a released file, by the command line of either version. The other
@@ -83,10 +83,15 @@ class SeedAcrossReleasesTest {
                 waiting(),
                 started -> started.awaitReady(started.stores().getFirst()))) {
             Http http = new Http(cluster.stores().getFirst().ports().url(), "");
-            cluster.await("an empty cluster", () -> http.send("DELETE", "/v1/seed", "").status() < 300);
-            cluster.await("a write", () -> http.send("PUT", "/v1/keyspaces/default/kv/a", "old").status() < 300);
+            cluster.await(
+                    "an empty cluster",
+                    () -> http.send("DELETE", "/v1/seed", "").status() < 300);
+            cluster.await(
+                    "a write",
+                    () -> http.send("PUT", "/v1/keyspaces/default/kv/a", "old").status() < 300);
             restart(cluster, false);
-            Unavailable.retry("a keyspace", () -> http.send("PUT", "/v1/keyspaces/team", "").is(200));
+            Unavailable.retry("a keyspace", () -> http.send("PUT", "/v1/keyspaces/team", "")
+                    .is(200));
             http.send("PUT", "/v1/keyspaces/team/kv/a", "1").is(201);
             http.send("PUT", "/v1/keyspaces/team/kv/a", "2").is(200);
             http.send("PUT", "/v1/kv/a", "new").is(200);
@@ -105,10 +110,13 @@ class SeedAcrossReleasesTest {
                     .ends(0);
 
             assertThat(http.send("GET", "/v1/kv/a", "").is(200).body()).isEqualTo("new");
-            assertThat(http.send("GET", "/v1/keyspaces/team/kv/a", "").is(200).body()).isEqualTo("2");
+            assertThat(http.send("GET", "/v1/keyspaces/team/kv/a", "").is(200).body())
+                    .isEqualTo("2");
             http.send("DELETE", "/v1/keyspaces/team", "").is(204);
-            AshlarCli.run(http.url(), "restore", logical, "--only-keyspace", "team").ends(0);
-            assertThat(http.send("GET", "/v1/keyspaces/team/kv/a", "").is(200).body()).isEqualTo("2");
+            AshlarCli.run(http.url(), "restore", logical, "--only-keyspace", "team")
+                    .ends(0);
+            assertThat(http.send("GET", "/v1/keyspaces/team/kv/a", "").is(200).body())
+                    .isEqualTo("2");
         }
     }
 

@@ -181,7 +181,9 @@ public final class BatchSender {
             // Deleting a missing key (404) counts as success.
             if (status >= 300 && status != 404 && open.contains(item.key())) {
                 Refused one = new Refused(
-                        item, result.path("code").asText(), result.path("detail").asText());
+                        item,
+                        result.path("code").asText(),
+                        result.path("detail").asText());
                 (status == 429 || status == 503 || status == 504 ? later : refused).add(one);
             }
         }

@@ -37,8 +37,8 @@ public final class ExportFrame {
                 throw new IOException(place + " ends an export whose beginning is missing" + IF_EDITED);
             }
             if (!document.path("keys").asText().equals(Long.toString(keys))) {
-                throw new IOException(place + " says that the export has " + document.path("keys").asLong()
-                        + " keys, but it has " + keys + IF_EDITED);
+                throw new IOException(place + " says that the export has "
+                        + document.path("keys").asLong() + " keys, but it has " + keys + IF_EDITED);
             }
             isOpen = false;
             hasEnded = true;

@@ -55,8 +55,7 @@ final class Comparison {
                 item.key(),
                 item.deletes()
                         ? null
-                        : kept(
-                                item.value(), item.contentType(), item.fields().containsKey("ttl")));
+                        : kept(item.value(), item.contentType(), item.fields().containsKey("ttl")));
     }
 
     /**
@@ -126,7 +125,11 @@ final class Comparison {
     /** Only a value that differs is shown, so its preview is made on demand. */
     private Value summary(byte[] value, String contentType, boolean expires) {
         return new Value(
-                ByteBuffer.wrap(digest.digest(value)), value.length, () -> ValuePreview.of(value), contentType, expires);
+                ByteBuffer.wrap(digest.digest(value)),
+                value.length,
+                () -> ValuePreview.of(value),
+                contentType,
+                expires);
     }
 
     /** As {@link #summary}, for a value that waits in memory. A long one is kept only as its preview. */

@@ -136,7 +136,8 @@ public final class CompletionCommand implements Command {
         }
         if (kind.equals("keys")) {
             Map<String, String> query = Map.of("prefix", word, "keys_only", "true");
-            Folders folders = new Folders(new KeyPages(root.stores(), query, null, new KeyPages.Allowed(true, true)), word);
+            Folders folders =
+                    new Folders(new KeyPages(root.stores(), query, null, new KeyPages.Allowed(true, true)), word);
             for (String name = folders.next(); name != null && names.size() < NAMES_MAX; name = folders.next()) {
                 names.add(name);
             }

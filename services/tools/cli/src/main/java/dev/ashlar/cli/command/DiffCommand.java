@@ -103,7 +103,9 @@ public final class DiffCommand implements Command {
                     sign,
                     ValuePreview.printable(key),
                     Integer.toString(value.bytes()),
-                    typeOnly ? "(" + ValuePreview.printable(value.contentType()) + ")" : value.preview().get());
+                    typeOnly
+                            ? "(" + ValuePreview.printable(value.contentType()) + ")"
+                            : value.preview().get());
         }
     }
 }

@@ -96,7 +96,8 @@ public final class ExportCommand implements Command {
         end();
         PrintStream err = root.terminal().err();
         if (pagesRead > 1 && !pages.hasSnapshots()) {
-            err.println("warning: the export may have half a transaction: it is a snapshot only after `ashlar finalize`");
+            err.println(
+                    "warning: the export may have half a transaction: it is a snapshot only after `ashlar finalize`");
         }
         if (largeValues > 0) {
             err.println("warning: `ashlar import` refuses " + Counted.of(largeValues, "value")
@@ -125,7 +126,11 @@ public final class ExportCommand implements Command {
                 throw new CliException(ExitCode.NO, source.name() + " has no keyspace " + keyspace.get());
             }
             long leftOut = Extract.keys(
-                    file, backup, keyspace, selected, key -> print(key.name(), key.value(), key.contentType(), key.ttlMs()));
+                    file,
+                    backup,
+                    keyspace,
+                    selected,
+                    key -> print(key.name(), key.value(), key.contentType(), key.ttlMs()));
             String omission = Counted.of(leftOut, "key") + " of etcd's API: too large for /v1/kv, or not UTF-8";
             out.flush();
             boolean isExact = given.has("--exact");

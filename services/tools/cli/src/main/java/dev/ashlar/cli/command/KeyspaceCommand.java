@@ -34,7 +34,10 @@ public final class KeyspaceCommand implements Command {
                                 + " that are given and keeps the others.")
                 .argument("ACTION", "ls, create, compact or delete.")
                 .optional("NAME", "Lower-case letters, digits and '-'.")
-                .option("--quota", "SIZE", "With create: refuse writes beyond this size, such as 2GiB; 0 for no limit. A new keyspace has 128MiB.")
+                .option(
+                        "--quota",
+                        "SIZE",
+                        "With create: refuse writes beyond this size, such as 2GiB; 0 for no limit. A new keyspace has 128MiB.")
                 .option(
                         "--rate",
                         "N",
@@ -60,7 +63,8 @@ public final class KeyspaceCommand implements Command {
                     ExitCode.USAGE, action.equals("ls") ? "ls takes no NAME" : "give the NAME of the keyspace");
         }
         if (!action.equals("create") && (given.has("--quota") || given.has("--rate") || given.has("--retention"))) {
-            throw new CliException(ExitCode.USAGE, "--quota, --rate and --retention are only for create; nothing was changed");
+            throw new CliException(
+                    ExitCode.USAGE, "--quota, --rate and --retention are only for create; nothing was changed");
         }
         switch (action) {
             case "ls" -> list(session);
