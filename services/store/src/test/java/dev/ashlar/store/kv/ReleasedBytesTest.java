@@ -1,5 +1,7 @@
 package dev.ashlar.store.kv;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.security.MessageDigest;
@@ -15,23 +17,28 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.ashlar.common.backup.ExcludedKeyspaces;
+import dev.ashlar.etcd.proto.KeyExpiry;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.KeyspaceCreation;
 import dev.ashlar.raft.Command;
 import dev.ashlar.store.backup.ShardExport;
 import dev.ashlar.store.forward.command.CommandWire;
 import dev.ashlar.store.forward.command.GroupResult;
+import dev.ashlar.store.keyspace.KeyspaceSubmission;
+import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.kv.command.KvCallback;
+import dev.ashlar.store.kv.command.KvEnvelope;
 import dev.ashlar.store.kv.command.KvFrames;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.KvSubmission;
+import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.kv.history.HistoryRows;
 import dev.ashlar.store.kv.scan.ScanRequest;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Golden test of the bytes that a shard of data format 4 stores, and sends to other stores. The digests are those of release
  * 0.5.0 for the same seeded commands. If one differs, that release may no longer serve a cluster together with this version:
- * keep the old form, and negotiate the new one.
+ * keep the old form, and negotiate the new one. The digests of data format 5 are those of release 0.8.0.
  */
 class ReleasedBytesTest {
     private static final int ENTRIES = 200;
@@ -68,6 +75,58 @@ class ReleasedBytesTest {
                             "history-with-later-keys=" + digest(history.encode()),
                             "section=" + digest(section(reader, false)),
                             "compact-section=" + digest(section(reader, true))))
+                    .containsExactly(digests.split(" "));
+        }
+    }
+
+    /** The key table and the keyspace {@code team} get commands of both APIs, and the expiries that are due. */
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            SHARED_TABLE, GOLDEN1
+            OWN_TABLE, GOLDEN2
+            """)
+    void theSameCommandsGiveTheBytesOfFormat5(KvFixture.Rules rules, String digests) throws IOException {
+        List<GroupResult> results = new ArrayList<>();
+        List<byte[]> commands = new ArrayList<>();
+        KeyspaceRef team = new KeyspaceRef(1, false);
+        int expiries = 0;
+        try (KvFixture kv = new KvFixture(rules)) {
+            Samples samples = new Samples(1, 5).withoutWholeRanges();
+            EtcdSamples etcd = new EtcdSamples(1);
+            KeyspaceCreation.Builder creation =
+                    KeyspaceCreation.newBuilder().setName("team").setRetention("1h");
+            kv.etcd(KeyspaceCommand.newBuilder().setCreation(creation).setFormat(5));
+            for (int i = 0; i < 2 * ENTRIES; i++) {
+                kv.nowMs += 100;
+                Optional<String> key = Optional.of("id" + i % 150).filter(id -> id.endsWith("0"));
+                KvEnvelope envelope = KvEnvelope.of(samples.commandOfKeys(), 5, kv.nowMs, key, samples.fence());
+                KvSubmission submission =
+                        new KvSubmission(envelope.in(i % 3 == 0 ? KeyspaceRef.KEY_TABLE : team), addingTo(results));
+                kv.run(submission);
+                commands.add(submission.bytes());
+
+                KeyspaceCommand.Builder ofEtcd = etcd.command(kv.etcdRevision());
+                List<KeyspaceCommand.Builder> more =
+                        new ArrayList<>(ofEtcd.hasCreation() || ofEtcd.hasDeletion() ? List.of() : List.of(ofEtcd));
+                for (KeyExpiry due : kv.shard.reader().readKeyspace(1, keys -> keys.expiringKeys(0, kv.nowMs, 9))) {
+                    more.add(KeyspaceCommand.newBuilder().setKeyspace(1).setKeyExpiry(due));
+                    expiries++;
+                }
+                for (KeyspaceCommand.Builder command : more) {
+                    commands.add(KeyspaceSubmission.encode(KeyspaceSubmission.stamped(command, kv.nowMs, 5)));
+                    kv.refusal(command);
+                }
+            }
+            KvEnvelope last = KvEnvelope.of(
+                    KvFixture.put("session", "v", Precondition.NONE, 60_000), kv.nowMs, Optional.empty());
+            kv.run(new KvSubmission(last.in(team), addingTo(results)));
+
+            assertThat(expiries).isPositive();
+            assertThat(List.of(
+                            "commands=" + digest(KvFrames.join(commands)),
+                            "results=" + digest(CommandWire.told(results)),
+                            "rows=" + Long.toHexString(kv.shard.checksum().checksum()),
+                            "section=" + digest(section(kv.shard.reader(), true))))
                     .containsExactly(digests.split(" "));
         }
     }

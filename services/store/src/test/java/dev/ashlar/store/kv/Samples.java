@@ -71,6 +71,17 @@ final class Samples {
         };
     }
 
+    /** A command of data format 5 for the keys of any keyspace. */
+    KvCommand commandOfKeys() {
+        KvCommand command = random.nextInt(4) == 0
+                ? new KvCommand.Renew(key(), precondition(), 1000 + random.nextInt(2000))
+                : command();
+        return switch (command) {
+            case KvCommand.Lock _, KvCommand.Unlock _, KvCommand.ExpireLock _, KvCommand.Expire _ -> commandOfKeys();
+            default -> command;
+        };
+    }
+
     private List<TxnCompare> compares() {
         List<TxnCompare> compares = new ArrayList<>();
         for (int i = random.nextInt(3); i > 0; i--) {

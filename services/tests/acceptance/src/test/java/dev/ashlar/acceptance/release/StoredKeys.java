@@ -36,12 +36,12 @@ record StoredKeys(Http store, JsonNode expected) {
         checkTimesToLive(found);
         checkLeased(found);
         checkLargeValues();
-        if (expected.has("history")) {
-            checkHistory();
+        checkHistory("/v1");
+        if (expected.has("watch")) {
             checkResumedWatch("/v1", expected.get("watch"));
         }
         for (JsonNode lock : expected.has("locks") ? expected.get("locks") : List.of(expected.get("lock"))) {
-            checkHeld(lock);
+            checkHeld("/v1", lock);
         }
         checkRepeatedWrites();
     }
@@ -60,7 +60,7 @@ record StoredKeys(Http store, JsonNode expected) {
         checkLargeValues();
 
         JsonNode lock = expected.get("lock");
-        JsonNode next = store.post(path(lock), "{\"owner\":\"next\",\"ttl\":\"1h\"}");
+        JsonNode next = store.post(path("/v1", lock), "{\"owner\":\"next\",\"ttl\":\"1h\"}");
         assertThat(next.path("fencing_token").asLong())
                 .isGreaterThan(lock.get("fencing_token").asLong());
     }
@@ -76,6 +76,8 @@ record StoredKeys(Http store, JsonNode expected) {
         if (expected.has("http_watch")) {
             checkResumedWatch(base, expected.get("http_watch"));
         }
+        checkHistory(base);
+        expected.path("locks").forEach(lock -> checkHeld(base, lock));
         checkRepeatedTransactions(base);
     }
 
@@ -135,9 +137,9 @@ record StoredKeys(Http store, JsonNode expected) {
         }
     }
 
-    private void checkHistory() {
-        for (Map.Entry<String, JsonNode> key : expected.get("history").properties()) {
-            JsonNode found = store.get("/v1/history?key=" + URLEncoder.encode(key.getKey(), UTF_8));
+    private void checkHistory(String base) {
+        for (Map.Entry<String, JsonNode> key : expected.path("history").properties()) {
+            JsonNode found = store.get(base + "/history?key=" + URLEncoder.encode(key.getKey(), UTF_8));
             Expect.fields("history of " + key.getKey(), found.path("items"), key.getValue());
         }
     }
@@ -162,10 +164,11 @@ record StoredKeys(Http store, JsonNode expected) {
         Expect.fields("events of the resumed watch", events, watch.get("events"));
     }
 
-    private void checkHeld(JsonNode lock) {
+    private void checkHeld(String base, JsonNode lock) {
+        String path = path(base, lock);
         ObjectNode holder = lock.deepCopy();
-        Expect.fields("lock " + lock.get("name"), store.get(path(lock)), holder.retain("owner", "fencing_token"));
-        store.send("POST", path(lock), "{\"owner\":\"thief\",\"ttl\":\"1s\"}").is(409);
+        Expect.fields("lock " + lock.get("name"), store.get(path), holder.retain("owner", "fencing_token"));
+        store.send("POST", path, "{\"owner\":\"thief\",\"ttl\":\"1s\"}").is(409);
     }
 
     /** A write with a known {@code Idempotency-Key} gets its first response, and is not applied again. */
@@ -186,7 +189,7 @@ record StoredKeys(Http store, JsonNode expected) {
         }
     }
 
-    private static String path(JsonNode lock) {
-        return "/v1/locks/" + URLEncoder.encode(lock.get("name").asText(), UTF_8);
+    private static String path(String base, JsonNode lock) {
+        return base + "/locks/" + URLEncoder.encode(lock.get("name").asText(), UTF_8);
     }
 }

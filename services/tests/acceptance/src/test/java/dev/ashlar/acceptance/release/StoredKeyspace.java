@@ -62,6 +62,12 @@ final class StoredKeyspace {
                         limits.path(limit),
                         keyspaces.get(name).get(limit));
             }
+            if (keyspaces.get(name).has("retention")) {
+                Expect.fields(
+                        name + ".retention",
+                        limits.path("retention"),
+                        keyspaces.get(name).get("retention"));
+            }
             StoredKeyspace keyspace = new StoredKeyspace(port, name, keyspaces.get(name));
             if (expected.path("restored").asBoolean()) {
                 keyspace.checkRestoredKeys(name.equals("default") ? names(expected.path("ttl_ms")) : List.of());
