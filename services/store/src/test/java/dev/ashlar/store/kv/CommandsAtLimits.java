@@ -16,7 +16,6 @@ import dev.ashlar.etcd.proto.Compare;
 import dev.ashlar.etcd.proto.CopyStep;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
 import dev.ashlar.etcd.proto.Joining;
-import dev.ashlar.etcd.proto.KeyExpiry;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCreation;
 import dev.ashlar.etcd.proto.KeyspaceDeletion;
@@ -31,7 +30,6 @@ import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.proto.SavedRow;
 import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.store.kv.command.KvCommand;
-import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.kv.command.TxnOp;
 import dev.ashlar.store.kv.row.Keys;
 
@@ -93,11 +91,6 @@ final class CommandsAtLimits {
                         .setLeaseExpiry(LeaseExpiry.newBuilder()
                                 .setLease(AT_ONCE + i)
                                 .setExpiresAtMs(KvFixture.START_MS + 1_000L * DataAtLimits.TTL_S)));
-            case KEY_EXPIRY ->
-                many(i -> command()
-                        .setKeyExpiry(KeyExpiry.newBuilder()
-                                .setKey(ByteString.copyFromUtf8(name(i)))
-                                .setExpiresAtMs(KvFixture.START_MS)));
             case CLEANING ->
                 many(i -> command().setCleaning(Cleaning.getDefaultInstance())).limit(8);
             case AUTH_CHANGE ->
@@ -119,7 +112,8 @@ final class CommandsAtLimits {
                 Stream.of(command().setDeletion(KeyspaceDeletion.newBuilder().setName(KEYSPACE)));
             case JOINING -> Stream.of(command().setJoining(Joining.getDefaultInstance()));
             case MIGRATION -> Stream.of(KvFixture.migration(true));
-            case REQUEST_NOT_SET -> Stream.empty();
+            // The pinned log has data format 4. An expiry deletes one key.
+            case KEY_EXPIRY, REQUEST_NOT_SET -> Stream.empty();
         };
     }
 
@@ -129,7 +123,6 @@ final class CommandsAtLimits {
         return switch (kind.getSimpleName()) {
             case "Put" -> KvFixture.put(key, "v".repeat(Limits.VALUE_BYTES_MAX));
             case "Delete" -> KvFixture.delete(key);
-            case "Renew" -> new KvCommand.Renew(key, Precondition.NONE, Limits.TTL_MS_MAX);
             case "Expire" -> new KvCommand.Expire(key, 1);
             case "Txn" ->
                 new KvCommand.Txn(

@@ -137,6 +137,7 @@ final class LeaderAtLimits {
 
     private void proposeThoseOfTheHttpApi() throws IOException {
         List<Class<?>> kinds = Stream.of(KvCommand.class.getPermittedSubclasses())
+                .filter(kind -> kind != KvCommand.Renew.class) // The pinned log has data format 4.
                 .sorted(Comparator.comparing(Class::getName))
                 .toList();
         for (Class<?> kind : kinds) {

@@ -82,8 +82,8 @@ class ReleasedBytesTest {
     /** The key table and the keyspace {@code team} get commands of both APIs, and the expiries that are due. */
     @ParameterizedTest
     @CsvSource(textBlock = """
-            SHARED_TABLE, GOLDEN1
-            OWN_TABLE, GOLDEN2
+            SHARED_TABLE, commands=fa6d9fd24265 results=f77c260c3ec6 rows=f1575370783d9bb2 section=c83316ac383b
+            OWN_TABLE, commands=1367c38a9a0d results=ce8ee8f0f05f rows=ed9e1d6da5ca0f49 section=910e1f7dec76
             """)
     void theSameCommandsGiveTheBytesOfFormat5(KvFixture.Rules rules, String digests) throws IOException {
         List<GroupResult> results = new ArrayList<>();

@@ -53,6 +53,21 @@ class ClusterMapTest {
         }
     }
 
+    /** The store raises the format of its disk later, and must not refuse a new call for good meanwhile. */
+    @Test
+    void onlyACoordinatorCanSayThatTheClusterIsBelowAFormat() throws IOException {
+        try (DataDirectory disk = DataDirectory.open(directory)) {
+            map.load(new MapFile(disk, JSON));
+            assertThat(map.isBelowFormat(5)).isFalse();
+
+            heartbeat(List.of(), List.of());
+            assertThat(map.isBelowFormat(5)).isTrue();
+
+            map.update(new HeartbeatResponse(false, 0, List.of(), List.of(), List.of(), 5, 0));
+            assertThat(map.isBelowFormat(5)).isFalse();
+        }
+    }
+
     private static StoreInfo store(String host, long incarnation) {
         return new StoreInfo(
                 "store-0",
