@@ -841,6 +841,14 @@ paths:
         in: query
         schema:
           $ref: "#/components/schemas/Owner"
+      - name: Ashlar-Force
+        in: header
+        description: Records the release as the event lock_forced
+        schema:
+          type: string
+          enum:
+          - "true"
+          - "false"
       - $ref: "#/components/parameters/fencing"
       - $ref: "#/components/parameters/fencingLease"
       requestBody:
@@ -2817,6 +2825,14 @@ paths:
         in: query
         schema:
           $ref: "#/components/schemas/Owner"
+      - name: Ashlar-Force
+        in: header
+        description: Records the release as the event lock_forced
+        schema:
+          type: string
+          enum:
+          - "true"
+          - "false"
       - $ref: "#/components/parameters/fencing"
       - $ref: "#/components/parameters/fencingLease"
       requestBody:

@@ -419,6 +419,10 @@ paths:
       tags: [locks]
       parameters:
         - {name: owner, in: query, schema: {$ref: '#/components/schemas/Owner'}}
+        - name: Ashlar-Force
+          in: header
+          description: Records the release as the event lock_forced
+          schema: {type: string, enum: ['true', 'false']}
         - $ref: '#/components/parameters/fencing'
         - $ref: '#/components/parameters/fencingLease'
       requestBody:

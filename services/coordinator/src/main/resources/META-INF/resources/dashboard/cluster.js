@@ -1,47 +1,59 @@
 // The state of the cluster, and the orders that an operator gives.
-import { json } from './api.js';
+import { pollJson } from './api.js';
 import { button, el, table } from './dom.js';
-import { drain, decommission, finalize, transfer, undrain } from './orders.js';
-import { diskUse, rate, showView, stateOf } from './view.js';
+import { current, follow } from './fresh.js';
+import { readJournal } from './journal.js';
+import { keyspaceProblems, readKeyspaces } from './keyspaces.js';
+import { decommission, drain, finalize, hasSuccessor, mayLead, transfer, undrain } from './orders.js';
+import { diskUse, drawView, intentOf, isHeard, rate, roleOf, showView, stateOf } from './view.js';
 
-/** What a finalize would do now, in the words of the coordinators; empty when this person may not ask. */
-let format = '';
-/** The event of the last backup: null when there is none, undefined before the first search. */
-let backup;
-let searchedTo = 0;
-const EVENTS_A_PAGE = 1000;
-const EVENTS_KEPT = 10_000;
+const LOOK_EVERY_MS = 3000;
 const NEWEST = /nothing to do$/;
 
+const isBackup = event => event.kind === 'backup_sent';
+
 export function showCluster(part) {
-  showView(part, sections);
-  askFormat();
-  findBackup().catch(() => {});
+  const followed = read => follow(read, LOOK_EVERY_MS, () => part.isConnected, drawView);
+  const more = { journal: followed(() => readJournal(events => events.some(isBackup))),
+    format: followed(readFormat), keyspaces: followed(readKeyspaces) };
+  showView(part, (view, problems) => sections(view, problems, more));
 }
 
-/** Searches the events that are new since the last search, from the newest page to the oldest. */
-async function findBackup() {
-  const { newest } = await json('/v1/events?limit=1');
-  const oldest = Math.max(searchedTo, newest - EVENTS_KEPT);
-  let found;
-  for (let end = newest; end > oldest && !found; end -= EVENTS_A_PAGE) {
-    const { events } = await json(`/v1/events?after=${Math.max(oldest, end - EVENTS_A_PAGE)}&limit=${EVENTS_A_PAGE}`);
-    found = events.findLast(event => event.kind === 'backup_sent');
-  }
-  backup = found ?? backup ?? null;
-  searchedTo = newest;
+/** What a finalize would do now, in the words of the coordinators. */
+const readFormat = () => pollJson('/v1/finalize').then(response => response.state);
+
+function formatOf({ value, fault }) {
+  if (fault?.status === 403) return 'Only an administrator sees the data format.';
+  if (fault) return `The data format is not known: ${fault.message}`;
+  return !value ? 'reading…' : `This cluster has ${value}.${NEWEST.test(value) ? ''
+    : ' An upgraded cluster keeps its format until it is finalized, so that the previous release can still run it.'}`;
 }
 
-function lastBackup() {
-  if (backup === undefined) return '';
+function lastBackup({ value, fault }) {
+  if (fault) return `The last backup is not known: ${fault.message}`;
+  if (!value) return 'reading…';
+  const backup = value.events.find(isBackup);
   return backup ? `Last backup: ${new Date(backup.at_ms).toLocaleString()}, ${backup.reason}.`
     : el('span', { className: 'state down' }, 'No backup is recorded in the events.');
+}
+
+/** The problems that the coordinators' view leaves out. */
+function otherProblems(view, keyspaces) {
+  const stuck = view.stores.filter(store => isHeard(store) && store.leaders && intentOf(store) === 'drain'
+    && !hasSuccessor(view, store));
+  return [
+    ...stuck.map(store => `${store.name} cannot be drained: no other store serves and is undrained`),
+    ...(current(keyspaces) ? keyspaceProblems(keyspaces.value) : []),
+    ...(keyspaces.fault && view.health === 'ok' ? [`the keyspaces cannot be read: ${keyspaces.fault.message}`] : []),
+  ];
 }
 
 /** The period of continuous backup; an end that is two minutes old is marked, as in the alert AshlarArchiveOld. */
 function archivePeriod({ archive }) {
   if (!archive?.enabled) return '';
-  if (!archive.to_ms) return el('span', { className: 'state down' }, 'The archiver has reported no recoverable period.');
+  if (!archive.to_ms) {
+    return el('span', { className: 'state down' }, 'The archiver has reported no recoverable period.');
+  }
   const time = ms => new Date(ms).toLocaleString();
   const gaps = archive.gaps ? `, with ${archive.gaps} ${archive.gaps === 1 ? 'gap' : 'gaps'}` : '';
   const warnings = archive.warnings?.length ? ` Warnings: ${archive.warnings.join(', ').replaceAll('_', ' ')}.` : '';
@@ -49,14 +61,10 @@ function archivePeriod({ archive }) {
     `Continuous backup can recover from ${time(archive.from_ms)} to ${time(archive.to_ms)}${gaps}.${warnings}`);
 }
 
-async function askFormat() {
-  format = await json('/v1/finalize').then(answer => answer.state, () => '');
-}
-
-function sections(view, problems) {
+function sections(view, problems, { journal, format, keyspaces }) {
   const stores = view.stores.filter(store => store.state !== 'lost' || store.replicas > 0);
   return [
-    problems,
+    problems(otherProblems(view, keyspaces)),
     el('h2', {}, 'Stores'),
     table(['Store', 'State', 'Version', 'Disk use', 'Shards', 'Requests a second', 'Latency (p99)', 'Actions'],
       stores.map(store => storeRow(view, store))),
@@ -66,13 +74,12 @@ function sections(view, problems) {
     el('h2', {}, 'Coordinators'),
     table(['Coordinator', 'State', 'Version', 'Address', 'Role'], view.coordinators.map(each =>
       [each.name, stateOf(each), each.version ?? '', each.http_address,
-        each.leader ? 'leads' : each.phase === 'down' ? 'does not respond' : 'follows'])),
+        each.phase === 'down' ? 'does not respond' : roleOf(view, each)])),
     el('h2', {}, 'Data format'),
-    el('p', {}, format ? `This cluster has ${format}. ` : '', NEWEST.test(format) ? ''
-      : 'An upgraded cluster keeps its format until it is finalized, so that the previous release can still run it.'),
-    button('Finalize…', () => finalize().then(askFormat), { id: 'finalize', hidden: NEWEST.test(format) }),
+    el('p', { id: 'format' }, formatOf(format)),
+    button('Finalize…', finalize, { id: 'finalize', hidden: !current(format) || NEWEST.test(format.value) }),
     el('h2', {}, 'Backup'),
-    el('p', { id: 'last-backup' }, lastBackup()),
+    el('p', { id: 'last-backup' }, lastBackup(journal)),
     el('p', { id: 'archive', hidden: !view.archive?.enabled }, archivePeriod(view)),
     el('p', {}, 'The command ', el('code', {}, 'ashlar backup FILE'), ' saves all keys while the cluster serves; ',
       el('code', {}, 'ashlar restore FILE'), ' brings them back.'),
@@ -83,23 +90,24 @@ function sections(view, problems) {
 const holds = (replica, store) => replica.store === `${store.name}.${store.disk_id}`;
 
 function storeRow(view, store) {
-  const led = view.shards.filter(shard => shard.replicas.some(r => r.replica === shard.leader_replica && holds(r, store)));
-  const order = (text, give, danger) =>
-    button(`${text}…`, () => give(store), { id: `${text}-${store.name}`, className: danger ? 'danger' : '',
-      'aria-label': `${text} ${store.name}` });
-  const stops = store.phase === 'stopping' || store.phase === 'down';
-  const orders = store.state === 'lost' || (stops && store.state === 'draining') ? []
-    : store.state === 'draining' || store.state === 'decommissioning' ? [order('Undrain', undrain)] : [order('Drain', drain)];
-  if (store.state !== 'lost' && store.state !== 'decommissioning') orders.push(order('Decommission', decommission, true));
+  const led = view.shards.filter(shard =>
+    shard.replicas.some(r => r.replica === shard.leader_replica && holds(r, store)));
+  // Drain and Undrain share an id, so that the focus stays when one replaces the other.
+  const order = (text, give, id, className = '') => button(`${text}…`, () => give(store, view),
+    { id: `${id}-${store.name}`, className, 'aria-label': `${text} ${store.name}` });
+  const intent = intentOf(store);
+  const orders = store.state === 'lost' ? [] : [
+    intent === 'serve' ? order('Drain', drain, 'Drain') : order('Undrain', undrain, 'Drain'),
+    ...(intent === 'decommission' ? [] : [order('Decommission', decommission, 'Decommission', 'danger')])];
   return [
     el('span', { title: `disk ${store.disk_id}, incarnation ${store.incarnation}, ${store.http_address}` },
       el('strong', {}, store.name), store.zone ? el('span', { className: 'soft' }, ` ${store.zone}`) : ''),
     stateOf(store),
     store.version,
     diskUse(store),
-    `holds ${store.replicas}, leads ${led.length}`,
-    store.phase === 'down' ? '' : requests(store.load),
-    store.phase !== 'down' && store.load?.p99_ms ? `${store.load.p99_ms} ms` : '',
+    `holds ${store.replicas}${view.health === 'unknown' ? '' : `, leads ${led.length}`}`,
+    isHeard(store) ? requests(store.load) : '',
+    isHeard(store) && store.load?.p99_ms ? `${store.load.p99_ms} ms` : '',
     el('span', { className: 'buttons' }, ...orders),
   ];
 }
@@ -112,28 +120,42 @@ function requests(load) {
 }
 
 function shardTable(view, stores) {
-  const head = el('tr', {}, el('th', { scope: 'col' }, 'Shard'), ...stores.map(s => el('th', { scope: 'col' }, s.name)));
+  const head = el('tr', {}, el('th', { scope: 'col' }, 'Shard'),
+    ...stores.map(s => el('th', { scope: 'col' }, s.name)));
   return el('table', { id: 'shards' }, el('thead', {}, head), el('tbody', {}, ...view.shards.map(shard =>
-    el('tr', {}, el('th', { scope: 'row' }, `${shard.shard} `, shard.leader_replica
-      ? el('span', { className: 'soft' }, `revision ${shard.revision}`) : el('span', { className: 'state down' }, 'no leader')),
+    el('tr', {}, el('th', { scope: 'row' }, `${shard.shard} `, shardState(view, shard)),
     ...stores.map(store => el('td', {}, replica(shard, store)))))));
+}
+
+function shardState(view, shard) {
+  if (shard.leader_replica) return el('span', { className: 'soft' }, `revision ${shard.revision}`);
+  return view.health === 'unknown' ? el('span', { className: 'soft' }, 'leader not known')
+    : el('span', { className: 'state down' }, 'no leader');
 }
 
 function replica(shard, store) {
   const here = shard.replicas.find(each => holds(each, store));
   if (!here) return '';
   const where = `Shard ${shard.shard} on ${store.name}`;
-  const sign = (text, className, means) => el('span', { className: `sign ${className}`, title: `${where} ${means}` }, text);
-  if (store.phase === 'down') return sign('!', 'gone', `is away: the store is ${store.state === 'lost' ? 'lost' : 'down'}`);
+  const sign = (text, className, means) =>
+    el('span', { className: `sign ${className}`, title: `${where} ${means}` }, text);
+  if (store.state === 'lost') return sign('!', 'gone', 'is away: the store is lost');
+  if (store.phase === 'down') return sign('!', 'gone', 'is away: the store is down');
+  if (store.phase === 'unknown') return sign('?', 'follows', 'has a state that is not known');
   if (here.replica === shard.leader_replica) return sign('L', 'leads', 'leads');
   if (here.kind === 'learner') return sign('l', 'learns', 'receives the log, and does not vote yet');
+  if (!shard.leader_replica || !mayLead(store)) return sign('F', 'follows', 'follows, and cannot be made to lead now');
   const should = here.replica === shard.preferred_leader ? ' should' : '';
   return button('F', () => transfer(shard.shard, store.name), { className: `sign follows${should}`,
-    id: `transfer-${shard.shard}-${store.name}`, title: `${where} follows. Make it lead…`, 'aria-label': `${where} follows. Make it lead` });
+    id: `transfer-${shard.shard}-${store.name}`, title: `${where} follows. Make it lead…`,
+    'aria-label': `${where} follows. Make it lead` });
 }
 
 function legend() {
-  const entry = (sign, className, text) => el('span', {}, el('span', { className: `sign ${className}` }, sign), ` ${text}`);
-  return el('p', { className: 'legend' }, entry('L', 'leads', 'leads'), entry('F', 'follows', 'follows; press it to make it lead'),
-    entry('l', 'learns', 'learns'), entry('!', 'gone', 'away'), entry('F', 'follows should', 'should lead'));
+  const entry = (sign, className, text) =>
+    el('span', {}, el('span', { className: `sign ${className}` }, sign), ` ${text}`);
+  return el('p', { className: 'legend' }, entry('L', 'leads', 'leads'),
+    entry('F', 'follows', 'follows; press it to make it lead'),
+    entry('l', 'learns', 'learns'), entry('!', 'gone', 'away'), entry('F', 'follows should', 'should lead'),
+    entry('?', 'follows', 'not known'));
 }

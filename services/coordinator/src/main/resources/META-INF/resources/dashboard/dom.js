@@ -14,7 +14,8 @@ export function el(tag, properties = {}, ...children) {
   return element;
 }
 
-export const button = (text, onclick, properties = {}) => el('button', { type: 'button', onclick, ...properties }, text);
+export const button = (text, onclick, properties = {}) =>
+  el('button', { type: 'button', onclick, ...properties }, text);
 
 /** A table that becomes a list of cards on a phone, where each cell shows its column's name. */
 export function table(columns, rows) {
@@ -25,38 +26,49 @@ export function table(columns, rows) {
 
 let pressed = false;
 addEventListener('pointerdown', () => { pressed = true; }, true);
-for (const end of ['pointerup', 'pointercancel']) addEventListener(end, () => setTimeout(() => { pressed = false; }), true);
+for (const end of ['pointerup', 'pointercancel']) {
+  addEventListener(end, () => setTimeout(() => { pressed = false; }), true);
+}
 
 /**
- * Replaces what a page shows that is drawn again and again. What did not change stays, and so do the focus (by its id) and
- * how far a table was scrolled. Nothing moves away under a pressed button: the next time draws it.
+ * Replaces what a page shows that is drawn again and again. What did not change stays, and so do the focus (by its id)
+ * and how far a table was scrolled. Nothing moves away under a pressed button: the next time draws it.
  */
 export function redraw(place, ...nodes) {
   if (pressed) return;
   const focused = place.contains(document.activeElement) ? document.activeElement.id : '';
   patch(place, nodes);
-  if (focused) byId(focused)?.focus();
+  if (focused) byId(focused)?.focus({ preventScroll: true });
 }
 
-const FRAMES = new Set(['DIV', 'TABLE', 'TBODY']);
+const buttonsIn = node => (node.nodeName === 'BUTTON' ? [node] : node.getElementsByTagName?.('button') ?? []);
 
-/** Rows and what has no rows are replaced whole, with what their buttons do. */
+function renewButtons(old, node) {
+  const fresh = [...buttonsIn(node)];
+  [...buttonsIn(old)].forEach((kept, i) => { kept.onclick = fresh[i].onclick; });
+}
+
+const FRAMES = new Set(['DIV', 'TABLE', 'TBODY', 'TR']);
+
+const isSameFrame = (old, node) => FRAMES.has(node.nodeName) && old.cloneNode().isEqualNode(node.cloneNode());
+
+/** Replaces only the cells that differ, so that text stays selected. Buttons always act on the newest data. */
 function patch(place, nodes) {
   nodes.forEach((node, i) => {
     const old = place.childNodes[i];
     if (!old) place.append(node);
-    else if (old.isEqualNode(node)) return;
-    else if (FRAMES.has(node.nodeName) && old.cloneNode().isEqualNode(node.cloneNode())) patch(old, [...node.childNodes]);
+    else if (old.isEqualNode(node)) renewButtons(old, node);
+    else if (isSameFrame(old, node)) patch(old, [...node.childNodes]);
     else old.replaceWith(node);
   });
   while (place.childNodes.length > nodes.length) place.lastChild.remove();
 }
 
-/** Tells what was done or what failed, above the page; an empty text takes it away. */
-export function tell(text, failed = false) {
+/** Tells something above the page; an empty text takes it away. The `tone` is done, failed, unknown, busy or plain. */
+export function tell(text, tone = 'done') {
   const told = byId('told');
   told.textContent = text;
-  told.className = failed ? 'failed' : 'done';
+  told.className = tone;
   told.hidden = !text;
   if (text) told.scrollIntoView({ block: 'nearest' });
 }
@@ -82,11 +94,17 @@ export function question(title, content, answers) {
   });
 }
 
-/** Goes to an address of this page; shows it again when it is shown already. */
-export function go(hash) {
+/** Goes to an address of this page, or shows it again, and then tells a message. */
+export function go(hash, message = '', tone = 'done') {
+  addEventListener('hashchange', () => tell(message, tone), { once: true });
   if (location.hash === hash) dispatchEvent(new Event('hashchange'));
   else location.hash = hash;
 }
+
+/** A message of the cluster as a sentence. */
+export const sentence = text => `${text.charAt(0).toUpperCase()}${text.slice(1)}${text.endsWith('.') ? '' : '.'}`;
+
+export const clock = ms => new Date(ms).toLocaleTimeString();
 
 export const count = (number, word) => `${number.toLocaleString('en')} ${word}${number === 1 ? '' : 's'}`;
 

@@ -1,46 +1,46 @@
-// What happened to stores and shards, newest first, as it happens.
-import { ask, json } from './api.js';
-import { el, redraw, table } from './dom.js';
+// What happened to stores, shards, keyspaces and locks, newest first, as it happens.
+import { button, count, el, table } from './dom.js';
+import { drawState, follow } from './fresh.js';
+import { isAlarm, nameOf, readJournal, subjectOf } from './journal.js';
+import { currentView } from './view.js';
 
-const SHOWN = 200;
-const AGAIN_MS = 2000;
+const PAGE = 200;
+const LOOK_EVERY_MS = 1000;
 
-export async function showEvents(part) {
-  const live = el('p', { className: 'soft', role: 'status' }, 'connecting…');
-  const list = el('div');
-  part.append(el('h2', {}, 'Events'), live, list);
-  const events = [];
-  const took = more => {
-    events.push(...more.filter(event => event.id > (events.at(-1)?.id ?? 0)));
-    events.splice(0, events.length - SHOWN);
-    redraw(list, table(['Time', 'Event', 'Of', 'Reason'], events.toReversed().map(row)));
+export function showEvents(part) {
+  let shown = PAGE;
+  const field = el('input', { id: 'search', autocomplete: 'off', spellcheck: false, oninput: () => {
+    shown = PAGE;
+    draw();
+  } });
+  const list = el('div', { id: 'events' });
+  part.append(el('h2', {}, 'Events'), el('label', { htmlFor: 'search' }, 'Events that contain'), field, list);
+  const matching = events => events.filter(event => [event.kind, nameOf(event), event.subject, event.reason]
+    .join(' ').toLowerCase().includes(field.value.toLowerCase()));
+  const more = () => {
+    shown += PAGE;
+    draw();
   };
-  while (part.isConnected) {
-    try {
-      const { newest } = await json('/v1/events?limit=1');
-      await follow(part, events.at(-1)?.id ?? Math.max(0, newest - SHOWN), took, live);
-    } catch (refused) {
-      if (refused.status === 401) return;
-      live.textContent = `not connected: ${refused.message}`;
-    }
-    await new Promise(done => setTimeout(done, AGAIN_MS));
-  }
+  const draw = () => drawState(list, journal, ({ events, older }) => {
+    const found = matching(events);
+    return [
+      el('p', { className: 'soft' }, currentView()?.authoritative ? 'New events appear as they happen.'
+        : 'No leading coordinator is known to respond, so new events may be missing.'),
+      found.length ? table(['Time', 'Event', 'Where', 'Reason'], found.slice(0, shown).map(row))
+        : el('p', {}, older ? 'searching…' : field.value ? `No event contains ${field.value}` : 'There are no events.'),
+      el('div', { className: 'end', hidden: !found.length || (found.length <= shown && !older) },
+        button('More', more, { id: 'more' }),
+        el('p', { className: 'soft' }, `These are the newest ${count(Math.min(shown, found.length), 'event')}.`)),
+    ];
+  });
+  const journal = follow(() => readJournal(events => matching(events).length > shown), LOOK_EVERY_MS,
+    () => part.isConnected, draw);
+  draw();
 }
 
-const row = event => [el('time', { title: new Date(event.at_ms).toISOString() }, new Date(event.at_ms).toLocaleString()),
-  event.kind.replaceAll('_', ' '), event.subject, event.reason];
-
-/** Server-sent events over fetch: an EventSource could not show a token. */
-async function follow(part, after, took, live) {
-  const lines = (await ask(`/v1/events/stream?after=${after}`)).body.pipeThrough(new TextDecoderStream()).getReader();
-  live.textContent = 'live';
-  for (let text = ''; part.isConnected;) {
-    const { value, done } = await lines.read();
-    if (done) break;
-    const blocks = (text + value).split('\n\n');
-    text = blocks.pop();
-    took(blocks.flatMap(block => block.split('\n')).filter(line => line.startsWith('data: '))
-      .map(line => JSON.parse(line.slice(6))));
-  }
-  await lines.cancel();
-}
+const row = event => [
+  el('time', { title: new Date(event.at_ms).toISOString() }, new Date(event.at_ms).toLocaleString()),
+  el('span', { className: isAlarm(event) ? 'state down' : '', title: event.kind }, nameOf(event)),
+  el('span', { title: event.subject }, subjectOf(event)),
+  event.reason,
+];

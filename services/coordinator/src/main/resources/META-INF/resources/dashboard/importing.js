@@ -1,174 +1,151 @@
-// The import of a file: of lines, or as etcdctl and consul write it.
-import { ask, Refusal } from './api.js';
-import { button, count, el, question, table, tell } from './dom.js';
-import { bytesOf, textOf } from './text.js';
+// The import of a file: first a preview, then writes on the condition that each key is still as the preview had it.
+import { keyspace, parsed, pause, RETRY_MS, textIn } from './api.js';
+import { busy, change, DONE, NOT_DONE, tellFailure } from './change.js';
+import { button, count, el, question, sentence, table, tell } from './dom.js';
+import { revisionsOf } from './entries.js';
+import { itemsOf } from './lines.js';
+import { pagedTable } from './paging.js';
+import { preview, shortened } from './text.js';
 
 const FILE_BYTES_MAX = 16 << 20;
-/** A browser reads no answer before it has sent its whole request, and a store stops reading while its answers wait. */
+/** A browser reads no response before it has sent its whole request, and a store stops reading while responses wait. */
 const REQUEST_CHARS = 64 << 10;
-const RETRY_MS = 1000;
+/** The import ends after this many requests in a row of which the rate limit has refused every line. */
+const THROTTLED_MAX = 30;
 const REASONS_SHOWN = 20;
 const LINES_SHOWN = 10;
-const EXAMPLE = '{"key":"app/url","text":"postgres://db"}';
 
-/** The button for it, and the field that it opens. */
-export function importing(status, done) {
-  const file = el('input', { id: 'file', type: 'file', accept: '.jsonl,.ndjson,.json,.txt', hidden: true });
-  file.onchange = async () => {
-    await importFile(file.files[0], status, done);
+const code = text => el('code', {}, text);
+
+const formats = prefix => [
+  el('p', {}, 'The file has one key on each line, as ', code('ashlar export'), ' writes it:'),
+  el('pre', { className: 'value' }, '{"key":"db/url","text":"postgres://db"}'),
+  el('p', {}, 'For .env, .properties, folders, JSON arrays, and the exports of etcd and Consul, use ',
+    code(`ashlar ${keyspace ? `-k ${keyspace} ` : ''}import FILE${prefix && ` --prefix ${prefix}`}`),
+    '. YAML and nested JSON also need ', code('--flatten'), '.'),
+];
+
+/** The button for an import below `folder`, and the field that it opens. `again` shows the list anew. */
+export function importing(folder, status, again) {
+  const file = el('input', { id: 'file', type: 'file', hidden: true });
+  const below = el('input', { id: 'below', value: folder, autocomplete: 'off', spellcheck: false });
+  file.onchange = () => {
+    const [chosen] = file.files;
     file.value = '';
+    importFile(chosen, below.value, status, again).catch(refused =>
+      tellFailure('Import', { outcome: NOT_DONE, refused }));
   };
   const choose = async () => {
-    if (await question('Import keys', [
-      el('p', {}, 'The file has one key on each line, such as'), el('pre', { className: 'value' }, EXAMPLE),
-      el('p', {}, 'or is what these commands write: ', el('code', {}, 'ashlar export'), ', ', el('code', {}, 'etcdctl get --prefix \'\' -w json'),
-        ', ', el('code', {}, 'consul kv export'), '.'),
-      el('p', {}, 'Keys that exist are replaced.'),
+    if (await question('Import keys', [...formats(folder),
+      el('label', { htmlFor: 'below' }, 'Put this in front of every key of the file'), below,
+      el('p', {}, 'Nothing is written before you have seen what changes.'),
     ], [[false, 'Cancel'], [true, 'Choose a file…', 'main']])) file.click();
   };
   return [file, button('Import…', choose, { id: 'import' })];
 }
 
-async function importFile(file, status, done) {
+async function importFile(file, prefix, status, again) {
   if (file.size > FILE_BYTES_MAX) {
-    tell(`Nothing was imported: ${file.name} has more than 16 MiB. The command 'ashlar import' takes larger files.`, true);
-    return;
+    throw new Error(`the file ${file.name} has more than 16 MiB. The command 'ashlar import' takes larger files`);
   }
-  const { lines, wrong, leased } = items(textOf(new Uint8Array(await file.arrayBuffer()))?.replace(/^\uFEFF/, '') ?? null);
+  const { items, wrong } = itemsOf(await file.arrayBuffer(), prefix);
   if (wrong.length) {
-    await question(`Nothing was imported from ${file.name}`, [reasons(wrong), el('p', {}, 'A line is such as'),
-      el('pre', { className: 'value' }, EXAMPLE)], [['', 'Close']]);
+    await question(`Nothing was imported from ${file.name}`, [reasons(wrong), ...formats(prefix)], [['', 'Close']]);
     return;
   }
-  let created = 0;
-  let replaced = 0;
-  let stopped = '';
-  const failures = [];
-  for (let at = 0, to; at < lines.length && !stopped; at = to) {
-    to = at;
-    for (let chars = 0; to < lines.length && (to === at || chars < REQUEST_CHARS); to++) chars += lines[to].text.length;
-    status.textContent = `importing… ${count(created + replaced, 'key')} written`;
-    try {
-      for (const answer of await sendWithinRate(lines.slice(at, to))) {
-        if (answer.status === 201) created++;
-        else if (answer.status < 300) replaced++;
-        else failures.push([lines[at + answer.line - 1].place, answer.key ?? '', answer.detail]);
-      }
-    } catch (refused) {
-      stopped = ` The import stopped at line ${lines[at].place}: ${refused.message}`;
-    }
-  }
-  status.textContent = '';
-  const result = [
-    `${count(created + replaced, 'key')} written from ${file.name}${failures.length ? `, ${count(failures.length, 'line')} failed` : ''}.`,
-    replaced ? `${count(replaced, 'earlier value')} replaced.` : '',
-    leased ? `${count(leased, 'key')} under a lease of etcd left out.` : '',
-  ].filter(Boolean).join(' ');
-  done(result + stopped, Boolean(failures.length || stopped));
-  if (failures.length) await question(result, [reasons(failures)], [['', 'Close']]);
+  const revisions = await busy('Comparing…', () => revisionsOf(items.map(item => item.key)));
+  const planned = items.filter(item => item.op === 'put' || revisions.has(item.key))
+    .map(item => ({ ...item, ...revisions.has(item.key) ? { revision: revisions.get(item.key) } : { absent: true } }));
+  if (!planned.length) tell(`Nothing to do: the keys that ${file.name} deletes do not exist.`, 'plain');
+  if (!planned.length || !status.isConnected || !await confirmed(file, prefix, planned)) return;
+  const results = await busy('Importing…', () => write(planned, status));
+  again();
+  await report(file, planned, results);
+}
+
+const EFFECTS = ['deleted', 'replaced', 'created'];
+
+const effectOf = item => (item.op === 'delete' ? 'deleted' : item.absent ? 'created' : 'replaced');
+
+/** Such as "2 keys replaced, 1 key created". */
+function effects(items) {
+  const groups = Map.groupBy(items, effectOf);
+  return EFFECTS.filter(effect => groups.has(effect))
+    .map(effect => `${count(groups.get(effect).length, 'key')} ${effect}`).join(', ') || 'no key written';
+}
+
+function confirmed(file, prefix, planned) {
+  const list = el('div', { className: 'scrolled' });
+  pagedTable(list, { columns: ['Key', 'Will be', 'Value'],
+    source: () => EFFECTS.flatMap(effect => planned.filter(item => effectOf(item) === effect)).values(),
+    row: item => [item.key, el('span', { className: item.absent ? '' : 'state down' }, effectOf(item)),
+      el('span', { className: 'preview' }, item.value ? preview(item.value) : shortened(item.text ?? ''))] });
+  const isDoubled = prefix && planned.every(item => item.key.startsWith(prefix + prefix));
+  return question(`Import ${file.name}${prefix && ` below ${prefix}`}${keyspace ? ` in ${keyspace}` : ''}?`, [
+    el('p', {}, `The result will be: ${effects(planned)}.`),
+    el('p', { className: 'failed', hidden: !isDoubled }, `The keys of the file begin with ${prefix} already. To keep `
+      + 'their names, cancel, and import again with nothing in front.'),
+    list,
+  ], [[false, 'Cancel'], [true, 'Import', planned.every(item => item.absent) ? 'main' : 'danger']]);
 }
 
 /**
- * The lines to send, each with its place in the file, and what is wrong: [place, key, reason]. `leased` counts keys that
- * belong to a session of etcd and are left out.
+ * Resolves to the `status` and `detail` of each item that was sent. The condition of an item lets it apply only once,
+ * so the batches need no idempotency key. The import stops at the first request that fails as a whole.
  */
-function items(text) {
-  const lines = [];
-  const wrong = [];
-  let leased = 0;
-  const take = (item, i) => {
-    const place = `${i + 1}`;
-    const reason = fault(item);
-    if (reason) wrong.push([place, `${item?.key ?? ''}`, reason]);
-    else lines.push({ place, text: JSON.stringify({ op: 'put', ...item }) });
+async function write(planned, status) {
+  const results = new Map();
+  let waiting = planned;
+  for (let throttled = 0; waiting.length && throttled < THROTTLED_MAX;) {
+    status.textContent = `importing… ${results.size.toLocaleString('en')} of ${count(planned.length, 'key')}`;
+    let body = '';
+    let taken = 0;
+    while (taken < waiting.length && body.length < REQUEST_CHARS) body += `${JSON.stringify(waiting[taken++])}\n`;
+    const { outcome, response, refused } = await change('Importing…', '/v1/batch',
+      { method: 'POST', body, once: true, headers: { 'Content-Type': 'application/x-ndjson' } });
+    const lines = outcome === DONE ? textIn(response).split('\n').map(parsed) : [];
+    const ofAll = outcome === NOT_DONE ? { status: refused.status, detail: refused.message }
+      : { status: 504, detail: refused?.message ?? 'the response ended early' };
+    const later = [];
+    waiting.slice(0, taken).forEach((item, i) => {
+      const result = lines[i] ?? ofAll;
+      if (result.status === 429) later.push(item);
+      else results.set(item, result);
+    });
+    if (outcome !== DONE && !later.length) break;
+    waiting = [...later, ...waiting.slice(taken)];
+    throttled = later.length === taken ? throttled + 1 : 0;
+    if (later.length) await pause(RETRY_MS);
+  }
+  return results;
+}
+
+async function report(file, planned, results) {
+  const verdict = item => {
+    const { status, detail } = results.get(item) ?? { status: 503, detail: 'the import had stopped' };
+    if (status < 300) return { group: 'done' };
+    if (status === 500 || status === 504) return { group: 'unknown', why: `The outcome is unknown: ${detail}` };
+    return { group: 'failed', why: `Not done. ${status === 412 || status === 404
+      ? 'Somebody has changed the key since the preview.' : sentence(detail)}` };
   };
-  if (text === null) return { lines, wrong: [['1', '', 'the file is not UTF-8 text']], leased };
-  const whole = parsed(text);
-  if (Array.isArray(whole)) whole.forEach((item, i) => take(fromConsul(item), i));
-  else if (whole?.more) wrong.push(['1', '', 'the export was cut short; export again without --limit']);
-  else if (Array.isArray(whole?.kvs)) {
-    const kept = whole.kvs.filter(item => !item.lease);
-    leased = whole.kvs.length - kept.length;
-    kept.forEach(({ key, value = '' }, i) => take({ op: 'put', key: decoded(key) ?? undefined, value }, i));
-  } else text.split('\n').forEach((line, i) => { if (line.trim()) take(parsed(line), i); });
-  return { lines, wrong, leased };
+  const { done = [], failed = [], unknown = [] } = Object.groupBy(planned, item => verdict(item).group);
+  const text = `Import of ${file.name}: ${[(done.length || !unknown.length) && effects(done),
+    failed.length && `${count(failed.length, 'key')} not done`,
+    unknown.length && `the outcome of ${count(unknown.length, 'key')} is unknown`].filter(Boolean).join('; ')}.`;
+  tell(text, unknown.length ? 'unknown' : failed.length ? 'failed' : 'done');
+  if (done.length === planned.length) return;
+  const list = el('div', { className: 'scrolled' });
+  pagedTable(list, { columns: ['Key', 'Reason'], source: () => [...unknown, ...failed].values(),
+    row: item => [item.key, verdict(item).why] });
+  await question(text, [list], [['', 'Close']]);
 }
-
-/** What `consul kv export` writes has flags, and may have any bytes as its value. */
-const fromConsul = item => (item?.flags === undefined || item.op ? item
-  : { op: 'put', key: item.key, value: item.value ?? '', flags: item.flags || undefined });
-
-/** Why an item cannot be sent; empty when it can. */
-function fault(item) {
-  if (!item || typeof item !== 'object' || Array.isArray(item)) return 'it is not a JSON object';
-  if (typeof item.key !== 'string') return 'it has no key that is text in UTF-8';
-  if (item.flags) return 'its flags of Consul would be lost; if no program needs them, set them to 0';
-  if (typeof item.value !== 'string') return '';
-  // A short word is often valid base64, and would be stored as other bytes. Exports have op, and padding.
-  if (!item.op) return 'value is base64, and needs "op":"put"; put plain text in the field text';
-  if (!isBase64(item.value)) return 'value is not base64 with padding; put plain text in the field text';
-  return '';
-}
-
-function parsed(text) {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
-}
-
-/** Whether a text is exactly what an encoder of base64 writes. */
-function isBase64(text) {
-  try {
-    return btoa(atob(text)) === text;
-  } catch {
-    return false;
-  }
-}
-
-/** The text that base64 stands for; null when it is no base64, or no text. */
-const decoded = base64 => (isBase64(base64) ? textOf(bytesOf(base64)) : null);
 
 /** A table that has each reason once, with the first lines that it is true of. */
-function reasons(failures) {
-  const byReason = new Map();
-  for (const [place, key, reason] of failures) {
-    if (!byReason.has(reason)) byReason.set(reason, { key, places: [] });
-    byReason.get(reason).places.push(place);
-  }
-  const rows = [...byReason].slice(0, REASONS_SHOWN).map(([reason, { key, places }]) =>
-    [places.slice(0, LINES_SHOWN).join(', ') + (places.length > LINES_SHOWN ? ` … (${places.length})` : ''), key, reason]);
+function reasons(wrong) {
+  const byReason = [...Map.groupBy(wrong, ([, , reason]) => reason)];
+  const rows = byReason.slice(0, REASONS_SHOWN).map(([reason, all]) => [
+    all.slice(0, LINES_SHOWN).map(([line]) => line).join(', ') + (all.length > LINES_SHOWN ? ` … (${all.length})` : ''),
+    all[0][1], reason]);
   return el('div', {}, table(['Line', 'Key', 'Reason'], rows),
-    el('p', { hidden: byReason.size <= REASONS_SHOWN }, `These are the first ${REASONS_SHOWN} reasons.`));
-}
-
-/**
- * Sends lines until none is refused for the rate of the keyspace. A line after such a refusal is sent again with it, so that the
- * last line of a key wins. Resolves to a response for each line.
- */
-async function sendWithinRate(lines) {
-  const settled = [];
-  while (settled.length < lines.length) {
-    const before = settled.length;
-    const responses = await send(lines.slice(before)).catch(refused => {
-      if (refused.status !== 429) throw refused;
-      return [{ status: 429 }];
-    });
-    const later = responses.findIndex(response => response.status === 429);
-    const taken = later < 0 ? responses : responses.slice(0, later);
-    settled.push(...taken.map((response, i) => ({ ...response, line: before + (response.line ?? i + 1) })));
-    if (later < 0) break;
-    await new Promise(done => setTimeout(done, RETRY_MS));
-  }
-  return settled;
-}
-
-async function send(lines) {
-  const body = lines.map(line => `${line.text}\n`).join('');
-  const answer = await ask('/v1/batch', { method: 'POST', body, headers: { 'Content-Type': 'application/x-ndjson' } });
-  const text = await answer.text().catch(() => {
-    throw new Refusal(0, 'the connection was lost; later lines may or may not have been written');
-  });
-  return text.split('\n').filter(Boolean).map(each => JSON.parse(each));
+    el('p', { hidden: byReason.length <= REASONS_SHOWN }, `These are the first ${REASONS_SHOWN} reasons.`));
 }

@@ -1,10 +1,12 @@
 // The list of keys: one level at a time, or those with a text in their name.
-import { keysOf, keyspace } from './api.js';
+import { keyspace, pageIn } from './api.js';
 import { deleteAll } from './deletion.js';
-import { button, byId, el, go, table, tell } from './dom.js';
+import { button, byId, duration, el, go } from './dom.js';
 import { entries, fillValues, matches, shortName } from './entries.js';
 import { deletedKeys } from './history.js';
 import { importing } from './importing.js';
+import { pagedTable } from './paging.js';
+import { offerPlaces } from './places.js';
 
 const SHOWN = 100;
 /** What a key has that was written without a type. */
@@ -19,55 +21,41 @@ export async function showKeys(part, prefix, wanted = '') {
     go(`#/keys/${encodeURIComponent(byId('prefix').value)}${text && `?${encodeURIComponent(text)}`}`);
   } }, el('div', { className: 'fields' }, field('prefix', 'Keys that begin with', prefix),
     field('search', 'and have in their name', wanted)));
-  const status = el('p', { className: 'soft', role: 'status' }, 'reading…');
+  const status = el('p', { className: 'soft', role: 'status' });
   const list = el('div', { id: 'keys' });
-  const done = (message, failed) => {
-    if (part.isConnected) showKeys(part, prefix, wanted);
-    tell(message, failed);
-  };
+  const omitted = el('p', { className: 'failed', hidden: true },
+    'Some keys are left out, since HTTP cannot express them. Clients of etcd list them.');
+  const again = () => part.isConnected && showKeys(part, prefix, wanted);
+  // What is typed in the fields is shown first: nobody deletes what is not on the page.
+  const deleteShown = () => (byId('prefix').value === prefix && !byId('search').value
+    ? deleteAll(prefix, status, again) : form.requestSubmit());
   form.append(el('div', { className: 'buttons' }, el('button', {}, 'Show'),
     el('a', { className: 'button main', href: `#/new/${encodeURIComponent(prefix)}` }, 'New key'),
-    ...importing(status, done),
-    // Another prefix in the field is shown first: nobody deletes what is not on the page.
-    button('Delete all…', () => (byId('prefix').value === prefix ? deleteAll(prefix, status, done) : form.requestSubmit()), { id: 'delete-all', className: 'danger', hidden: !prefix || !!wanted })));
-  part.replaceChildren(levels(prefix), form, status, list, keyspace ? '' : deletedKeys(prefix, wanted));
-  await more({ list, status, prefix, wanted, rows: [], source: wanted ? matches(prefix, wanted, status) : entries(prefix) });
-}
+    ...importing(prefix, status, again),
+    button('Delete all…', deleteShown, { id: 'delete-all', className: 'danger', hidden: !prefix || !!wanted })));
+  part.replaceChildren(levels(prefix), form, status, list, omitted, deletedKeys(prefix, wanted));
 
-/** Adds the next keys to a list. Those that a search finds are shown without values, since it reads names alone. */
-async function more(view) {
-  const { list, status, prefix, wanted, rows, source } = view;
-  const before = rows.length;
-  const shown = [];
+  // The way back from a key leads to the same rows.
+  const { rows = 0, scrolled } = history.state ?? {};
+  history.replaceState(null, '');
+  list.onclick = clicked => {
+    if (clicked.target.href) history.replaceState({ rows: list.querySelectorAll('a').length, scrolled: scrollY }, '');
+  };
   const values = new Map();
-  try {
-    let next = await source.next();
-    for (; !next.done; next = await source.next()) {
-      shown.push(next.value);
-      if (shown.length === SHOWN) break;
-    }
-    for (const entry of shown) {
-      if (entry.key) values.set(entry.key, el('span', { className: 'preview' }));
-      const [name, ...rest] = row(prefix, entry);
-      rows.push(wanted ? [name, ...rest] : [name, values.get(entry.key) ?? '', ...rest]);
-    }
-    const columns = wanted ? ['Key', 'Type', 'Revision'] : ['Key', 'Value', 'Type', 'Revision'];
-    list.replaceChildren(rows.length ? table(columns, rows) : el('p', {}, nothing(prefix, wanted)));
-    if (before) list.querySelectorAll('a')[before]?.focus();
-    if (!next.done) list.append(button('More', pressed => {
-      pressed.target.disabled = true;
-      more(view);
-    }, { id: 'more' }));
-  } catch (refused) {
-    list.replaceChildren(el('p', { className: 'failed' }, refused.message));
-    return;
-  } finally {
-    status.textContent = '';
-  }
-  if (!wanted) {
-    await fillValues(prefix, shown, values).catch(refused =>
-      list.append(el('p', { className: 'failed' }, `Not all values could be read: ${refused.message}`)));
-  }
+  const onOmitted = () => { omitted.hidden = false; };
+  const fault = await pagedTable(list, {
+    size: SHOWN,
+    first: Math.max(SHOWN, rows),
+    // A search reads names alone.
+    source: () => (wanted ? matches(prefix, wanted, status, onOmitted) : entries(prefix, onOmitted)),
+    columns: ['Key', ...(wanted ? [] : ['Value']), 'Type', 'Revision', 'Ends in'],
+    row: entry => row(prefix, entry, wanted ? null : values),
+    nothing: nothing(prefix, wanted),
+    added: page => wanted || void fillValues(prefix, page, values).catch(refused =>
+      list.append(el('p', { className: 'failed' }, `Not all values could be read: ${refused.message}`))),
+  });
+  if (scrolled && list.isConnected) scrollTo(0, scrolled);
+  if (fault?.status === 403) await offerPlaces(list, 'keys', prefix);
 }
 
 function nothing(prefix, wanted) {
@@ -75,19 +63,24 @@ function nothing(prefix, wanted) {
   return prefix ? `No key begins with ${prefix}` : 'There are no keys yet.';
 }
 
-function row(prefix, { level, key, content_type: type, revision }) {
-  const name = level ?? key;
-  const link = el('a', { href: `#/${level ? 'keys' : 'key'}/${encodeURIComponent(name)}`, className: level ? 'level' : '' },
-    shortName(prefix, name));
-  return level ? [link, '', ''] : [link, type === BYTES ? '' : type, `${revision}`];
+/** `values` gets the cell for the value of a key; null for a row without one. */
+function row(prefix, entry, values) {
+  const { level, key, content_type: type, revision, expires_in_ms: leftMs } = entry;
+  const link = el('a', { href: `#/${level ? 'keys' : 'key'}/${encodeURIComponent(level ?? key)}`,
+    className: level ? 'level' : '' }, shortName(prefix, level ?? key));
+  if (level) return [link, '', '', '', ''];
+  values?.set(key, el('span', { className: 'preview' }));
+  return [link, ...(values ? [values.get(key)] : []), type === BYTES ? '' : type, `${revision}`,
+    'lease_expires_in_ms' in entry ? 'with its lease' : leftMs === undefined ? '' : duration(leftMs)];
 }
 
 /** Links to the levels above a key or prefix. */
 export function levels(name) {
   const links = [el('a', { href: '#/keys/' }, keyspace ? `All keys of ${keyspace}` : 'All keys')];
   for (let slash = name.indexOf('/'), from = 0; slash >= 0; from = slash + 1, slash = name.indexOf('/', from)) {
-    links.push(el('a', { href: `#/keys/${encodeURIComponent(name.slice(0, slash + 1))}` }, name.slice(from, slash + 1)));
+    links.push(el('a', { href: `#/keys/${encodeURIComponent(name.slice(0, slash + 1))}` },
+      name.slice(from, slash + 1)));
   }
-  if (keyspace) links.push(el('a', { href: keysOf(), className: 'leave' }, 'Leave this keyspace'));
+  if (keyspace) links.push(el('a', { href: pageIn('', '#/keys/'), className: 'leave' }, 'Leave this keyspace'));
   return el('nav', { className: 'levels', 'aria-label': 'Levels' }, ...links);
 }

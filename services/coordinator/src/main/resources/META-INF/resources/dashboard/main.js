@@ -1,20 +1,24 @@
-// The frame of the page: which part is shown (by the address behind #), the token, and the health in the title.
+// The frame of the page: which part is shown (by the address behind #), and the login.
 import { token } from './api.js';
 import { showCluster } from './cluster.js';
 import { byId, el, question, tell } from './dom.js';
+import { hasUnsaved, setUnsaved } from './editor.js';
 import { showEvents } from './events.js';
 import { showKeys } from './keys.js';
 import { showKeyspaces } from './keyspaces.js';
 import { showLive } from './live.js';
 import { showLocks } from './locks.js';
-import { hasUnsaved, setUnsaved, showKey, showNewKey } from './value.js';
-import { watchCluster } from './view.js';
+import { openOwnPlace } from './places.js';
+import { showKey, showNewKey } from './value.js';
 
 const PAGES = { cluster: showCluster, live: showLive, keys: showKeys, key: showKey, new: showNewKey, locks: showLocks,
   keyspaces: showKeyspaces, events: showEvents };
 const MENU = { key: 'keys', new: 'keys' };
 
-/** Shows the part that the address names. What the part before it still receives goes to elements that are shown no more. */
+/**
+ * Shows the part that the address names. What the part before it still receives goes to elements that are shown no
+ * more.
+ */
 function show() {
   const [, name, rest] = /^#\/(\w+)\/?(.*)$/s.exec(location.hash) ?? [null, 'cluster', ''];
   const known = Object.hasOwn(PAGES, name) ? name : 'cluster';
@@ -27,8 +31,13 @@ function show() {
   tell('');
   // A key or prefix; behind a '?' the text that is searched for.
   let names = [''];
-  try { names = rest.split('?').map(decodeURIComponent); } catch { tell('the address of this page has a % that is not a valid escape', true); }
+  try {
+    names = rest.split('?').map(decodeURIComponent);
+  } catch {
+    tell('The address of this page has a % that is not a valid escape.', 'failed');
+  }
   PAGES[known](part, ...names);
+  if (!location.hash) openOwnPlace();
 }
 
 function showToken() {
@@ -37,7 +46,14 @@ function showToken() {
 
 byId('login').onsubmit = submitted => {
   submitted.preventDefault();
-  token.set(byId('token').value.trim());
+  const entered = byId('token').value.trim();
+  if (!/^[!-~]+$/.test(entered)) {
+    byId('refused').textContent = 'This is no token: it has a space, or a character that is invisible or not ASCII.';
+    return;
+  }
+  token.set(entered);
+  byId('refused').textContent = '';
+  tell('');
   byId('token').value = '';
   byId('login').hidden = true;
   showToken();
@@ -47,8 +63,9 @@ byId('forget').onclick = () => { token.set(''); location.reload(); };
 addEventListener('token-needed', needed => {
   byId('login').hidden = false;
   showToken();
-  if (needed.detail.reason) tell(needed.detail.reason, true);
+  if (needed.detail.reason) byId('refused').textContent = needed.detail.reason;
 });
+addEventListener('waiting', ({ detail: tasks }) => { byId('waiting').hidden = !tasks; });
 addEventListener('session', ({ detail: { expired } }) => {
   const isBack = !expired && !byId('expired').hidden;
   byId('expired').hidden = !expired;
@@ -75,4 +92,3 @@ addEventListener('hashchange', async () => {
 
 showToken();
 show();
-watchCluster();

@@ -1,34 +1,46 @@
 // The operator's orders. Each is confirmed first, by a question that names its effect.
-import { json } from './api.js';
+import { parsed, textIn } from './api.js';
+import { change, DONE, tellFailure } from './change.js';
 import { count, el, question, tell } from './dom.js';
+import { intentOf } from './view.js';
 
+/** An order names the state that is wanted, so it needs neither a condition nor an idempotency key. */
 async function order(title, effects, action, danger, path, body) {
   const content = effects.map(effect => el('p', {}, effect));
   if (!await question(title, content, [[false, 'Cancel'], [true, action, danger ? 'danger' : 'main']])) return;
-  try {
-    const answer = await json(path, { method: 'POST', ...(body && { body: JSON.stringify(body),
-      headers: { 'Content-Type': 'application/json' } }) });
-    tell(answer.changed === false ? `${action}: already done, nothing changed.`
-      : `${action}: ordered. The events show its progress.`);
-  } catch (refused) {
-    tell(`${action}: ${refused.message}`, true);
+  const result = await change(`${action}…`, path, { method: 'POST', once: true,
+    ...(body && { body: JSON.stringify(body), headers: { 'Content-Type': 'application/json' } }) });
+  if (result.outcome !== DONE) {
+    tellFailure(action, result, 'The events show whether the order has arrived.');
+    return;
   }
+  const { changed, state } = parsed(textIn(result.response)) ?? {};
+  if (changed === false) tell(`${action}: this was ordered before. The state is: ${state}.`, 'plain');
+  else tell(`${action}: ordered. The events show its progress.`);
 }
 
 const at = (store, verb) => `/v1/stores/${encodeURIComponent(store.name)}/${verb}`;
 
-export const drain = store => order(`Drain ${store.name}?`, [
-  `Other stores take over what it leads, which is ${count(store.leaders, 'shard')}.`,
-  'It keeps its replicas, and leads nothing until it is undrained or restarted.',
+export const mayLead = store => store.phase === 'serving' && intentOf(store) === 'serve';
+
+/** Whether any other store could take over what a store leads. */
+export const hasSuccessor = (view, store) =>
+  view.stores.some(other => other !== store && other.replicas && mayLead(other));
+
+export const drain = (store, view) => order(`Drain ${store.name}?`, [
+  hasSuccessor(view, store) ? `Other stores take over what it leads, which is ${count(store.leaders, 'shard')}.`
+    : 'No other store is known to serve and be undrained. Until one does, this store keeps what it leads.',
+  'It keeps its replicas. Once drained, it leads nothing until it is undrained or restarted.',
 ], `Drain ${store.name}`, false, at(store, 'drain'));
 
 export const undrain = store => order(`Undrain ${store.name}?`, [
   'It serves and leads as any other store again.',
-  ...(store.state === 'decommissioning' ? ['Its decommission ends unfinished: what has moved away stays there.'] : []),
+  ...(intentOf(store) === 'decommission' ? ['Its decommission ends: what has moved away stays there.'] : []),
 ], `Undrain ${store.name}`, false, at(store, 'undrain'));
 
 export const decommission = store => order(`Decommission ${store.name}?`, [
-  `What it holds (${count(store.replicas, 'replica')}) is built on other stores and then deleted here. ${store.name} leaves the cluster permanently.`,
+  `What it holds (${count(store.replicas, 'replica')}) is built on other stores and then deleted here. `
+    + `${store.name} leaves the cluster permanently.`,
   'It is refused when too few stores would be left. Until it is done, Undrain ends it.',
 ], `Decommission ${store.name}`, true, at(store, 'decommission'));
 

@@ -1,5 +1,6 @@
 // The timeline as a chart: a lane for each process and a row for each figure, on one time axis.
-import { el } from './dom.js';
+import { clock, el } from './dom.js';
+import { isCrash } from './journal.js';
 import { rate, words } from './view.js';
 
 /** Size of a row in the units of its SVG, which is stretched to the page. */
@@ -8,11 +9,7 @@ const HEIGHT = 100;
 /** A phase of a second must still be seen. */
 const SPAN_WIDTH_MIN = 3;
 const MINUTE_MS = 60_000;
-const PHASES = ['waiting_to_stop', 'stopping', 'stopped', 'starting', 'catching_up', 'down'];
-
-export const isCrash = event => event.kind.endsWith('_crashed');
-
-const clock = ms => new Date(ms).toLocaleTimeString();
+const PHASES = ['waiting_to_stop', 'stopping', 'stopped', 'starting', 'catching_up', 'down', 'unknown'];
 
 function svg(tag, attributes, ...children) {
   const element = document.createElementNS('http://www.w3.org/2000/svg', tag);
@@ -26,12 +23,16 @@ const box = (className, x, width, height, tip) =>
 
 function row(kind, label, figure, shapes) {
   return el('div', { className: `row ${kind}` }, el('span', {}, label),
-    svg('svg', { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: 'none', role: 'img', 'aria-label': `${label}: ${figure}` }, ...shapes),
+    svg('svg', { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: 'none', role: 'img',
+      'aria-label': `${label}: ${figure}` }, ...shapes),
     el('span', { className: 'soft' }, figure));
 }
 
-/** `names` are the processes in the order of their lanes. A younger timeline than 15 minutes gets a shorter axis. */
-export function timelineChart(timeline, names, versionClass) {
+/**
+ * `names` are the processes in the order of their lanes. A younger timeline than 15 minutes gets a shorter axis. Unless
+ * it `isCurrent`, the axis ends with the time of its last view.
+ */
+export function timelineChart(timeline, names, versionClass, isCurrent) {
   const { samples, step_ms: stepMs } = timeline;
   const toMs = samples.at(-1).at_ms + stepMs;
   const minutes = [3, 6, 9, 12].find(each => each * MINUTE_MS >= toMs - samples[0].at_ms) ?? 15;
@@ -45,11 +46,13 @@ export function timelineChart(timeline, names, versionClass) {
       const phase = change.planned ? 'stopped' : change.phase;
       const serves = phase === 'serving';
       const width = Math.max(serves ? 0 : SPAN_WIDTH_MIN, x(changes[i + 1]?.at_ms ?? toMs) - x(change.at_ms));
-      return { serves, shape: box(serves ? versionClass(change.version) : `phase ${phase}`, x(change.at_ms), width, HEIGHT,
+      return { serves, shape: box(serves ? versionClass(change.version) : `phase ${phase}`, x(change.at_ms),
+        width, HEIGHT,
         `${words(phase)}, version ${change.version || 'unknown'}, from ${clock(change.at_ms)}`) };
     };
     // Short phases are drawn last, over their neighbors.
-    return row('lane', name, changes.at(-1)?.version ?? '', changes.map(span).toSorted((a, b) => b.serves - a.serves).map(each => each.shape));
+    return row('lane', name, changes.at(-1)?.version ?? '',
+      changes.map(span).toSorted((a, b) => b.serves - a.serves).map(each => each.shape));
   };
 
   const bars = (field, className, unit) => {
@@ -71,8 +74,11 @@ export function timelineChart(timeline, names, versionClass) {
     row('marks', 'Restarts', total('restarts'), [...bars('restarts', 'bar', 'restarted'), ...crashes]),
     row('marks', 'Leader changes', total('leader_changes'), bars('leader_changes', 'bar', 'changed')),
     el('div', { className: 'row' }, el('span'), el('span', { className: 'axis soft' },
-      ...[3, 2, 1].map(thirds => el('span', {}, `−${minutes * thirds / 3} min`)), el('span', {}, 'now'))),
+      ...[3, 2, 1].map(thirds => el('span', {}, `−${minutes * thirds / 3} min`)),
+      el('span', {}, isCurrent ? 'now' : clock(timeline.to_ms)))),
     el('p', { className: 'legend' },
-      ...[...new Set(timeline.changes.map(change => change.version))].map(version => key(versionClass(version), `serving ${version}`)),
-      ...PHASES.map(phase => key(`phase ${phase}`, { down: 'down, failed or crashed', stopped: 'planned stop' }[phase] ?? words(phase)))));
+      ...[...new Set(timeline.changes.map(change => change.version))].map(version =>
+        key(versionClass(version), `serving ${version}`)),
+      ...PHASES.map(phase => key(`phase ${phase}`,
+        { down: 'down, failed or crashed', stopped: 'planned stop' }[phase] ?? words(phase)))));
 }

@@ -54,6 +54,13 @@ final class Outages {
     private static Optional<String> loss(ClusterState state, ShardRecord shard, Observed observed, long nowMs) {
         LeaderSeen last = observed.leaders().get(shard.shard());
         if (last != null) {
+            // If no voter is heard either, this coordinator may be the one that was cut off or paused.
+            boolean hearsVoter = shard.voters().stream()
+                    .flatMap(voter -> observed.store(voter.store()).stream())
+                    .anyMatch(store -> store.freshAt(nowMs) && store.lastMs() > last.heardMs() + Timing.HEARTBEAT_MS);
+            if (!hearsVoter && nowMs - last.heardMs() < Timing.DOWN_AFTER_MS) {
+                return Optional.empty();
+            }
             return Optional.of("no store has reported a leader for " + (nowMs - last.heardMs()) / 1_000
                     + " s; the last one was " + storeOf(shard, last));
         }

@@ -5,6 +5,7 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 
 import io.quarkus.runtime.StartupEvent;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 
 import dev.ashlar.common.cluster.ClusterView;
@@ -39,15 +40,18 @@ public class TimelineKeeper {
                 .onSuccess(view -> view.filter(ClusterView::authoritative).ifPresent(recorder::adopt)));
     }
 
+    /** A coordinator that wakes from a pause may believe that it leads, so a quorum confirms that first. */
     private void record() {
-        if (node.running().filter(running -> running.group().leads()).isPresent()) {
-            ClusterView view = own.view();
-            if (view.authoritative()) {
-                long gapMs = recorder.record(view, System.currentTimeMillis());
-                if (gapMs > 0) {
-                    node.running().ifPresent(running -> running.control().unobservedFor(gapMs));
-                }
-            }
+        node.running().filter(running -> running.group().leads()).ifPresent(running -> Future.fromCompletionStage(
+                        running.group().confirmed(), Vertx.currentContext())
+                .onSuccess(_ -> recordAsLeader(running)));
+    }
+
+    private void recordAsLeader(CoordinatorNode.Running running) {
+        ClusterView view = own.view();
+        long gapMs = view.authoritative() ? recorder.record(view, System.currentTimeMillis()) : 0;
+        if (gapMs > 0) {
+            running.control().unobservedFor(gapMs);
         }
     }
 

@@ -23,14 +23,14 @@ class OutagesTest {
 
     @Test
     void anOutageHasOneEventForItsBeginningAndOneForItsEnd() {
-        assertThat(events(leaderHeardAt(0), 3_000)).isEmpty();
+        assertThat(events(leaderHeardAt(0), 9_000)).isEmpty();
 
-        assertThat(events(leaderHeardAt(0), 4_000))
-                .containsExactly("shard_leader_lost: no store has reported a leader for 4 s; the last one was a");
-        assertThat(events(leaderHeardAt(0), 5_000)).isEmpty();
+        assertThat(events(leaderHeardAt(0), 10_000))
+                .containsExactly("shard_leader_lost: no store has reported a leader for 10 s; the last one was a");
+        assertThat(events(leaderHeardAt(0), 11_000)).isEmpty();
 
         assertThat(events(leaderHeardAt(20_000), 20_000))
-                .containsExactly("shard_serves: a leads, 16 s after the event shard_leader_lost");
+                .containsExactly("shard_serves: a leads, 10 s after the event shard_leader_lost");
         assertThat(events(leaderHeardAt(20_000), 21_000)).isEmpty();
     }
 

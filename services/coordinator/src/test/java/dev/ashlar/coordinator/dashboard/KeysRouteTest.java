@@ -9,8 +9,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -24,6 +26,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,6 +82,20 @@ class KeysRouteTest {
                 .containsEntry("ashlar-shard", List.of("3"))
                 .containsEntry("ashlar-expires-in-ms", List.of("59000"))
                 .containsEntry("cache-control", List.of("no-store"));
+    }
+
+    @Test
+    void aStoreThatHangsIsAskedLast() throws Exception {
+        int coordinator = coordinator(
+                NO_TOKENS, store(_ -> {}), store(request -> request.response().end("served")));
+        HttpRequest read = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + coordinator + "/v1/locks"))
+                .timeout(Duration.ofSeconds(1))
+                .build();
+
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .ignoreException(HttpTimeoutException.class)
+                .until(() -> http.send(read, BodyHandlers.ofString()).body().equals("served"));
     }
 
     @Test

@@ -188,6 +188,20 @@ final class Browser implements AutoCloseable {
         Files.write(file, Base64.getDecoder().decode(data));
     }
 
+    /**
+     * Loses the responses to the next requests with this method. The requests arrive, and the page waits until it gives
+     * up, as on a connection that has gone silent.
+     */
+    void loseResponses(String method, int requests) {
+        eval("""
+                ((real, left) => { window.fetch = (path, options) => {
+                  if (options.method !== %s || left-- <= 0) return real(path, options);
+                  real(path, {...options, signal: null})
+                    .then(() => { window.lostResponses = (window.lostResponses ?? 0) + 1; });
+                  return new Promise((_, fail) => options.signal?.addEventListener('abort', fail));
+                }; })(fetch, %d)""".formatted(quoted(method), requests));
+    }
+
     /** Errors of all pages so far: exceptions, and violations of their Content-Security-Policy. */
     List<String> faults() {
         return faults;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 
+import dev.ashlar.acceptance.cluster.Http;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -39,10 +40,10 @@ abstract class Dashboard {
     String page;
 
     /** The cluster behind the page. Called once, if there is a browser. */
-    abstract LocalCluster cluster();
+    abstract LocalCluster cluster() throws IOException, InterruptedException;
 
     @BeforeAll
-    void start() throws IOException {
+    void start() throws IOException, InterruptedException {
         browser = Browser.open().orElse(null);
         if (browser == null) {
             System.err.println("SKIPPED " + getClass().getSimpleName()
@@ -96,6 +97,23 @@ abstract class Dashboard {
                 + " const answer = await real(path, options);"
                 + " if (!path.startsWith('/v1/cluster')) return answer;"
                 + " const view = await answer.json(); " + change + "; return Response.json(view); }; 0");
+    }
+
+    /** Runs steps while the page gives up its changes ten times as fast, so that they need not wait for that. */
+    void withShortDeadlines(Runnable steps) {
+        browser.eval("window.realTimeout = setTimeout.bind(window);"
+                + " window.setTimeout = (task, ms) => realTimeout(task, ms >= 5000 ? ms / 10 : ms); 0");
+        steps.run();
+        browser.eval("window.setTimeout = realTimeout; 0");
+    }
+
+    /** A second browser, of another person. The caller closes it. */
+    static Browser secondBrowser() throws IOException {
+        return Browser.open().orElseThrow();
+    }
+
+    Http store() {
+        return new Http(cluster.stores().getFirst().ports().url(), "");
     }
 
     /** Chooses a file for the import. Its lines are made by a JavaScript function of their index. */

@@ -7,7 +7,9 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -92,11 +94,24 @@ class DashboardTest extends Dashboard {
 
         browser.click("Release…");
         browser.awaitText("worker-1 holds it, and may keep working");
+        store().send("DELETE", "/v1/locks/job/1?owner=worker-1", "").is(204);
+        JsonNode next = store().post("/v1/locks/job/1", "{\"owner\":\"worker-1\",\"ttl\":\"1h\"}");
         browser.click("Release it");
-        browser.awaitText("job/1 is free.");
-        browser.awaitText("No lock that begins with job/ is held.");
+        browser.awaitText("had ended already.");
+        store().send("GET", "/v1/locks/job/1", "").is(200);
+
+        browser.awaitTrue("document.querySelector('td[data-label=\"Fencing token\"]').textContent === '"
+                + next.path("fencing_token") + "'");
+        browser.click("Release…");
+        browser.click("Release it");
+        browser.awaitText("worker-1 no longer holds job/1.");
+        browser.awaitText("No lock that begins with job/ is held");
+        browser.click("Events");
+        browser.type("search", "release the lock job/");
+        browser.awaitText("release the lock job/1, held by worker-1");
+        assertThat(texts("#events td[data-label=Event]")).containsExactly("lock released by force");
         browser.load(page + "#/locks/free");
-        browser.awaitText("No lock that begins with free is held.");
+        browser.awaitText("No lock that begins with free is held");
     }
 
     @Test
@@ -106,10 +121,6 @@ class DashboardTest extends Dashboard {
 
         URI backup = URI.create(cluster.stores().getFirst().ports().url() + "/v1/backup");
         http.send(HttpRequest.newBuilder(backup).build(), BodyHandlers.discarding());
-        browser.load(page + "#/events");
-        browser.awaitText("backup sent");
-
-        browser.load(page + "#/");
         browser.awaitText("Last backup: ");
     }
 
@@ -124,8 +135,16 @@ class DashboardTest extends Dashboard {
         browser.load(page + "#/keyspaces");
         browser.awaitText("1.0 MiB, 0 % used");
         assertThat(texts("#keyspaces td"))
-                .contains("default", "no limit", "team-a", "at most 500 at each store", "all history", "ready");
+                .contains("default", "none", "team-a", "500 at each store", "all history", "ready");
         assertThat(texts("nav [aria-current]")).containsExactly("Keyspaces");
+        store().send("PUT", "/v1/keyspaces/throttled?requests_per_s=1", "").is(200);
+        browser.eval("(order => { order.value = 'Refused requests'; order.onchange(); })"
+                + "(document.getElementById('order'))");
+        cluster.await("the refused requests to be shown", () -> {
+            IntStream.range(0, 20).forEach(_ -> store().send("GET", "/v1/keyspaces/throttled/kv/a", ""));
+            return texts("#keyspaces .problems").toString().contains("refuse requests: throttled.");
+        });
+        assertThat(texts("#keyspaces td[data-label=Keyspace]")).startsWith("throttled");
         picture("keyspaces", WIDE, false);
         picture("keyspaces-phone", PHONE, true);
     }
@@ -140,7 +159,7 @@ class DashboardTest extends Dashboard {
                 + " {name: 'c-2', http_address: 'a:2', leader: false, phase: 'serving'}]");
         browser.awaitText("12.5 reads, 3 writes, 0.3 failed");
         assertThat(texts("td[data-label='Latency (p99)']")).containsExactly("5 ms");
-        assertThat(texts("td[data-label='Role']")).containsExactly("does not respond", "follows");
+        assertThat(texts("td[data-label='Role']")).containsExactly("does not respond", "follower");
 
         changeCluster("for (const store of view.stores) { delete store.load; delete store.alarms; }"
                 + " delete view.coordinators; delete view.problems; view.source = 'another coordinator'");
@@ -210,7 +229,7 @@ class DashboardTest extends Dashboard {
         browser.awaitTrue("!!document.getElementById('Drain-store-0')");
         browser.eval("document.getElementById('Drain-store-0').focus()");
         browser.press("Enter", ENTER);
-        browser.awaitText("leads nothing until it is undrained or restarted");
+        browser.awaitText("this store keeps what it leads");
         picture("order", PHONE, false);
         assertThat(browser.eval("document.activeElement.textContent").asText()).isEqualTo("Cancel");
         browser.press("Enter", ENTER);
@@ -219,6 +238,7 @@ class DashboardTest extends Dashboard {
         browser.click("Drain…");
         browser.click("Drain store-0");
         browser.awaitText("ordered. The events show its progress.");
+        browser.awaitText("store-0 cannot be drained");
         browser.click("Undrain…");
         browser.click("Undrain store-0");
         browser.awaitTrue("document.querySelector('td[data-label=State]').textContent === 'serving'");
@@ -246,5 +266,21 @@ class DashboardTest extends Dashboard {
         picture("value", WIDE, true);
         browser.click("Edit");
         picture("edit-phone", PHONE, false);
+    }
+
+    @Test
+    void theLocksOfAKeyspaceAreShownAndReleasedThere() {
+        String team = "/v1/keyspaces/locked";
+        store().send("PUT", team, "").is(200);
+        store().post(team + "/locks/d%C3%A9ploy", "{\"owner\":\"job-1\",\"ttl\":\"10m\"}");
+
+        browser.load(page + "?keyspace=locked#/locks/");
+        browser.awaitText("job-1");
+        browser.click("Release…");
+        browser.click("Release it");
+
+        browser.awaitText("No lock is held in locked.");
+        browser.click("Events");
+        browser.awaitText("in keyspace \"locked\", release the lock");
     }
 }

@@ -2,7 +2,9 @@ package dev.ashlar.acceptance.dashboard;
 
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.util.List;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -78,16 +80,18 @@ class KeyPageTest extends Dashboard {
         browser.awaitText("Attached to the lease " + first);
 
         browser.click("Edit");
+        browser.type("text", "edited again");
         store.send("PUT", team + "/kv/leader?lease=" + second, "two").is(200);
         browser.click("Save");
         browser.click("Replace it with yours");
+        browser.awaitText("Saved.");
         browser.awaitText("Attached to the lease " + second);
-        assertThat(store.send("GET", team + "/kv/leader", "").body()).isEqualTo("edited");
+        assertThat(store.send("GET", team + "/kv/leader", "").body()).isEqualTo("edited again");
 
         browser.click("Leave this keyspace");
     }
 
-    private static String grant(Http store, String keyspace) throws Exception {
+    private static String grant(Http store, String keyspace) {
         return store.send("POST", keyspace + "/leases", "{\"ttl\":\"1h\"}")
                 .is(201)
                 .json()
@@ -116,16 +120,16 @@ class KeyPageTest extends Dashboard {
         browser.click("Edit");
         browser.type("ttl", "");
         browser.click("Save");
-        browser.awaitTrue("!document.body.innerText.includes('Ends in')");
+        browser.awaitText("It has no end.");
         assertThat(get("timed").headers().firstValue("Ashlar-Expires-In-Ms")).isEmpty();
     }
 
     @Test
     void anEarlierValueIsFoundAndWrittenAgain() throws Exception {
         put("prev/a", "first");
-        put("prev/a", "second", "application/json");
+        put("prev/a", "second", "text/markdown");
         browser.load(page + "#/key/prev%2Fa");
-        browser.awaitText("application/json");
+        browser.awaitText("text/markdown");
         put("prev/a", "third");
         browser.awaitText("Somebody has changed this key since you read it.");
         browser.click("Read again");
@@ -133,16 +137,17 @@ class KeyPageTest extends Dashboard {
 
         browser.click("History");
         browser.awaitText("are remembered.");
+        browser.awaitText("Read at");
         assertThat(texts("#history td[data-label='Value']")).containsExactly("third", "second", "first");
         picture("history-phone", PHONE, false);
-        browser.eval("document.querySelectorAll('#history button')[1].click()");
+        browser.eval("document.querySelectorAll('#history td button')[1].click()");
         browser.click("Locks");
         browser.awaitText("Your changes are not saved.");
         browser.click("Keep editing");
         browser.click("Save");
         browser.awaitText("Saved.");
         assertThat(stored("prev/a")).isEqualTo("second");
-        assertThat(get("prev/a").headers().firstValue("Content-Type")).hasValue("application/json");
+        assertThat(get("prev/a").headers().firstValue("Content-Type")).hasValue("text/markdown");
 
         http.send(HttpRequest.newBuilder(uri("prev/a")).DELETE().build(), BodyHandlers.ofString());
         browser.load(page + "#/key/prev%2Fa");
@@ -150,13 +155,14 @@ class KeyPageTest extends Dashboard {
         browser.click("History");
         browser.awaitText("deleted");
         browser.click("Edit this");
+        browser.awaitText("It has no end unless you enter one.");
         browser.click("Save");
         browser.awaitText("Saved.");
         assertThat(stored("prev/a")).isEqualTo("second");
     }
 
     @Test
-    void theHistoryEndsWithTheValueThatItsOldestChangeReplaced() throws Exception {
+    void aLongHistoryContinuesOnRequest() throws Exception {
         put("prev/long", "original");
         for (int i = 0; i < 20; i++) {
             put("prev/long", "later");
@@ -164,7 +170,9 @@ class KeyPageTest extends Dashboard {
 
         browser.load(page + "#/key/prev%2Flong");
         browser.click("History");
-        browser.awaitText("These are the latest 20 changes.");
+        browser.awaitText("These are the first 20 rows");
+        browser.click("More");
+        browser.awaitText("Read at");
 
         assertThat(texts("#history td[data-label='Value']")).hasSize(21).endsWith("original");
     }
@@ -198,21 +206,26 @@ class KeyPageTest extends Dashboard {
 
         browser.click("Save");
         browser.awaitText("Somebody else wrote this key");
-        assertThat(browser.eval("[...document.querySelectorAll('dialog pre')].map(e => e.textContent).join()")
+        assertThat(browser.eval("[...document.querySelectorAll('#conflict pre')].map(e => e.textContent).join()")
                         .asText())
                 .isEqualTo("mine,theirs");
         picture("conflict", WIDE, false);
-        browser.click("Keep editing");
-        assertThat(stored("both")).isEqualTo("theirs");
-        browser.click("Save");
+        picture("conflict-phone", PHONE, true);
+        browser.press("Escape", ESCAPE);
+        browser.eval("document.querySelector('.editor').requestSubmit()");
+        browser.type("text", "mine and theirs");
+        assertThat(texts("#conflict pre")).containsExactly("mine and theirs", "theirs");
+        assertThat(stored("both")).as("until the person has decided").isEqualTo("theirs");
+        browser.click("Replace it with yours");
         browser.awaitText("Saved.");
-        assertThat(stored("both")).as("the other value was seen").isEqualTo("mine");
+        assertThat(stored("both")).isEqualTo("mine and theirs");
 
         browser.click("Edit");
         browser.type("text", "mine at last");
         put("both", "theirs once more");
         browser.click("Save");
         browser.click("Replace it with yours");
+        browser.awaitText("Saved.");
         browser.awaitTrue("document.querySelector('.value')?.textContent === 'mine at last'");
         assertThat(stored("both")).isEqualTo("mine at last");
 
@@ -298,5 +311,119 @@ class KeyPageTest extends Dashboard {
         assertThat(stored("typed")).isEqualTo("new");
         browser.click("Locks");
         browser.awaitText("Locks that begin with");
+    }
+
+    @Test
+    void aSecondSaveUndoesNoFieldThatItsAuthorDidNotTouch() throws Exception {
+        put("shared", "first", "text/plain", "?ttl=1h");
+        browser.load(page + "#/key/shared");
+        browser.click("Edit");
+        browser.type("text", "second");
+        try (Browser other = secondBrowser()) {
+            other.load(page + "#/key/shared");
+            other.click("Edit");
+            other.type("ttl", "");
+            other.type("type", "text/markdown");
+            other.click("Save");
+            other.awaitText("Saved.");
+        }
+
+        browser.click("Save");
+        browser.awaitText("Somebody else wrote this key");
+        assertThat(texts("#conflict .about"))
+                .hasSize(2)
+                .allMatch(fields -> fields.startsWith("text/markdown") && fields.endsWith("It has no end."));
+        browser.click("Replace it with yours");
+        browser.awaitText("Saved.");
+
+        assertThat(stored("shared")).isEqualTo("second");
+        assertThat(get("shared").headers().firstValue("Content-Type")).hasValue("text/markdown");
+        assertThat(get("shared").headers().firstValue("Ashlar-Expires-In-Ms")).isEmpty();
+    }
+
+    @Test
+    void carriageReturnsSurviveAnEdit() throws Exception {
+        for (String value : List.of("a=1\r\nb=2\r", "a\r\nnote=x\ry\r\n", "a\r\r\nb\r\r\n", "a\rb\r", "\uFEFFa\r\n")) {
+            put("returns", value);
+            browser.load(page + "#/key/returns");
+            browser.click("Edit");
+            browser.eval("(field => field.setRangeText('!', field.value.length, field.value.length))"
+                    + "(document.getElementById('text'))");
+            browser.click("Save");
+            browser.awaitText("Saved.");
+
+            assertThat(stored("returns")).isEqualTo(value + "!");
+        }
+    }
+
+    @Test
+    void aSaveIsSentOnceAndALostResponseIsNoConflict() throws Exception {
+        put("clicked", "first");
+        browser.load(page + "#/key/clicked");
+        browser.click("Edit");
+        browser.type("text", "second");
+        browser.loseResponses("PUT", 1);
+
+        JsonNode isBusy = browser.eval("(save => { save.click(); save.click();"
+                + " return new Promise(next => setTimeout(next)).then(() => !!save.closest('[inert]')); })"
+                + "(document.getElementById('save'))");
+        assertThat(isBusy.asBoolean()).isTrue();
+        browser.awaitText("Saved.");
+        assertThat(store().get("/v1/history?key=clicked").path("items")).hasSize(2);
+
+        browser.click("Edit");
+        browser.type("text", "third");
+        browser.loseResponses("PUT", 3);
+        withShortDeadlines(() -> {
+            browser.click("Save");
+            browser.awaitText("Save: the outcome is unknown");
+        });
+        browser.awaitTrue("window.lostResponses === 4");
+        browser.click("Save");
+        browser.awaitText("Saved.");
+        assertThat(stored("clicked")).isEqualTo("third");
+        assertThat(store().get("/v1/history?key=clicked").path("items")).hasSize(3);
+    }
+
+    @Test
+    void aRenamedNewKeyHasNothingOfTheKeyThatItMet() {
+        String team = "/v1/keyspaces/renamed";
+        store().send("PUT", team, "").is(200);
+        store().send("PUT", team + "/kv/taken?lease=" + grant(store(), team), "theirs")
+                .is(201);
+        browser.load(page + "?keyspace=renamed#/new/taken");
+        browser.type("text", "{broken");
+        browser.click("Save");
+        browser.awaitText("This key exists already");
+
+        browser.type("name", "free");
+        browser.type("type", "application/json");
+        browser.click("Save");
+        browser.click("Save anyway");
+
+        browser.awaitText("Saved.");
+        browser.awaitText("It has no end.");
+        assertThat(store().send("GET", team + "/kv/free", "").body()).isEqualTo("{broken");
+        assertThat(store().send("GET", team + "/kv/taken", "").body()).isEqualTo("theirs");
+    }
+
+    @Test
+    void aKeyspaceHasTimesToLiveAndAHistoryWithBinaryValues() {
+        String keyspace = SHARED.keyspace();
+        String key = "/v1/keyspaces/" + keyspace + "/kv/logo";
+        store().send("PUT", key, "\u0000PNG", "Content-Type", "image/png").is(201);
+        store().send("DELETE", key, "").is(204);
+
+        browser.load(page + "?keyspace=" + keyspace + "#/keys/");
+        browser.click("Deleted keys");
+        browser.click("logo");
+        browser.click("History");
+        browser.click("Restore this");
+        browser.type("ttl", "2h");
+        browser.click("Save");
+
+        browser.awaitText("Ends in 120m.");
+        browser.awaitText("ashlar -k " + keyspace + " put KEY @FILE");
+        assertThat(store().send("GET", key, "").body()).isEqualTo("\u0000PNG");
     }
 }

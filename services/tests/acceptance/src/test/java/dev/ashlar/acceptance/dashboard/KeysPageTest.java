@@ -4,9 +4,13 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -45,6 +49,10 @@ class KeysPageTest extends Dashboard {
                 .contains("from=long%2Fb", "limit=1");
         browser.load(page + "#/keys/long%2Fa%2F");
         browser.click("More");
+        browser.awaitTrue("document.querySelectorAll('#keys tbody tr').length === 200");
+        browser.eval("document.querySelectorAll('#keys a')[150].click()");
+        browser.awaitText("of shard");
+        browser.eval("history.back()");
         browser.awaitTrue("document.querySelectorAll('#keys tbody tr').length === 200");
     }
 
@@ -172,69 +180,122 @@ class KeysPageTest extends Dashboard {
         put("gone/late", "x");
         browser.load(page + "#/keys/gone%2F");
         browser.awaitTrue("!!document.querySelector('#keys table')");
-        browser.eval("const real = fetch; let answers = 0; window.fetch = async (path, options) =>"
-                + " options?.method === 'DELETE' && !answers++ ? Response.json({detail: 'late'}, {status: 504})"
-                + " : real(path, options); 0");
         browser.click("Delete all…");
+        browser.awaitText("Delete 2 keys?");
+        put("gone/unseen", "x");
         browser.click("Delete 2 keys");
-        browser.awaitText("Deleted 2 keys.");
+        browser.awaitText("somebody has changed these keys since they were counted");
+        browser.loseResponses("DELETE", 1);
+        browser.click("Delete 3 keys");
+        browser.awaitTrue("window.lostResponses === 1");
+        put("gone/after", "stays");
+        browser.awaitText("Deleted 3 keys.");
         assertThat(get("gone/late").statusCode()).isEqualTo(404);
+        assertThat(stored("gone/after")).as("written after the first attempt").isEqualTo("stays");
     }
 
     @Test
-    void aFileIsImported() throws Exception {
-        browser.load(page + "#/keys/import%2F");
+    void allDeletedKeysAreReachedAndFound() {
+        String keyspace = SHARED.keyspace();
+        String lines = IntStream.range(0, 150)
+                .mapToObj("{\"op\":\"put\",\"key\":\"many/k%03d\",\"text\":\"x\"}\n"::formatted)
+                .collect(Collectors.joining());
+        for (String scope : List.of("", keyspace)) {
+            String base = scope.isEmpty() ? "/v1" : "/v1/keyspaces/" + scope;
+            String keys = page + (scope.isEmpty() ? "" : "?keyspace=" + scope) + "#/keys/many%2F";
+            store().send("POST", base + "/batch", lines, "Content-Type", "application/x-ndjson")
+                    .is(200);
+            store().send("DELETE", base + "/kv?prefix=many/", "").is(200);
+
+            browser.load(keys);
+            browser.click("Deleted keys");
+            browser.click("More");
+            browser.awaitTrue("document.querySelectorAll('#deleted tbody tr').length === 150");
+
+            browser.load(keys + "?K14");
+            browser.click("Deleted keys");
+            browser.awaitTrue("document.querySelectorAll('#deleted tbody tr').length === 10");
+        }
+    }
+
+    @Test
+    void anImportShowsWhatItChangesBelowTheOpenFolder() throws Exception {
+        put("db/url", "PROD");
+        put("staging/db/pool", "1");
+        put("staging/db/user", "old");
+        put("staging/old", "x");
+        browser.load(page + "#/keys/staging%2F");
+        browser.click("Import…");
+        browser.awaitText("ashlar import FILE --prefix staging/");
+        picture("import-question-phone", PHONE, false);
+        browser.click("Cancel");
+
         choose(
-                "good.jsonl",
-                "i => `{\"op\":\"put\",\"key\":\"import/${i}\",\"text\":\"value ${i}\",\"ttl\":\"1h\"}\\n`",
-                20_000);
-        browser.awaitText("20,000 keys written from good.jsonl.");
+                "settings.jsonl",
+                "i => JSON.stringify(i < 3 ? {key: 'db/' + ['url', 'pool', 'user'][i], text: 'STAGING'}"
+                        + " : {op: 'delete', key: 'old'}) + '\\n'",
+                4);
+        browser.awaitText("The result will be: 1 key deleted, 2 keys replaced, 1 key created.");
+        assertThat(texts("dialog td[data-label=Key]"))
+                .containsExactly("staging/old", "staging/db/pool", "staging/db/user", "staging/db/url");
+        picture("import", WIDE, false);
+        picture("import-phone", PHONE, false);
+        assertThat(get("staging/db/url").statusCode()).isEqualTo(404);
+        put("staging/db/user", "of somebody else");
+        browser.click("Import");
+
+        browser.awaitText("1 key deleted, 1 key replaced, 1 key created; 1 key not done.");
+        browser.awaitText("Somebody has changed the key since the preview.");
+        assertThat(List.of(stored("db/url"), stored("staging/db/url"), stored("staging/db/user")))
+                .containsExactly("PROD", "STAGING", "of somebody else");
+    }
+
+    @Test
+    void aLargeFileIsImportedAndAWrongOneIsNot() throws Exception {
+        browser.load(page + "#/keys/import%2F");
+
+        choose("good.jsonl", "i => `{\"op\":\"put\",\"key\":\"${i}\",\"text\":\"value ${i}\",\"ttl\":\"1h\"}\\n`", 20_000);
+        browser.click("Import");
+        browser.awaitText("Import of good.jsonl: 20,000 keys created.");
         browser.awaitText("value 10");
         assertThat(stored("import/19999")).isEqualTo("value 19999");
         assertThat(leftMs("import/0")).isPositive();
 
-        choose(
-                "bad.jsonl",
-                "i => i === 1999 ? '{\"op\":\"put\",\"key\":\"import/bad\"}' : `{\"op\":\"put\",\"key\":\"import/${i}\",\"text\":\"new\"}\\n`",
-                2_000);
-        browser.awaitText("1,999 keys written from bad.jsonl, 1 line failed");
-        assertThat(texts("dialog td")).startsWith("2000", "import/bad");
-        picture("import-phone", PHONE, false);
-        browser.click("Close");
+        choose("more.jsonl", "i => `{\"key\":\"${i * 10}\",\"text\":\"new\"}\n`", 2_003);
+        browser.awaitText("The result will be: 2,000 keys replaced, 3 keys created.");
+        browser.click("Cancel");
 
-        choose("other.jsonl", "i => `{\"key\":\"import/${i}\",\"text\":\"newest\"}\n`", 3);
-        browser.awaitText("3 keys written from other.jsonl. 3 earlier values replaced.");
-        choose("twice.jsonl", "i => `{\"key\":\"import/2\",\"text\":\"newest\"}\n`", 2);
-        browser.awaitText("2 keys written from twice.jsonl.");
-        choose("consul.json", "i => '[{\"key\":\"import/c\",\"flags\":0,\"value\":\"eA==\"}]'", 1);
-        browser.awaitText("1 key written from consul.json.");
-        choose("list.json", "i => '[{\"key\":\"import/2\",\"text\":\"newest\"}]'", 1);
-        browser.awaitText("1 key written from list.json. 1 earlier value replaced.");
-        choose(
-                "etcd.json",
-                "i => '{\"kvs\":[{\"key\":\"aW1wb3J0L2U=\",\"value\":\"eA==\"},{\"key\":\"YQ==\",\"lease\":7}]}'",
-                1);
-        browser.awaitText("1 key written from etcd.json. 1 key under a lease of etcd left out.");
-        assertThat(stored("import/2") + stored("import/c") + stored("import/e")).isEqualTo("newestxx");
-
-        choose("wrong.txt", "i => i === 3 ? `{\"key\":\"import/no\",\"value\":\"en\"}\n` : `a=b\n`", 20);
+        choose("wrong.txt", "i => i === 3 ? `{\"key\":\"no\",\"value\":\"en\"}\n` : `a=b\n`", 20);
         browser.awaitText("Nothing was imported from wrong.txt");
+        browser.awaitText("ashlar import FILE --prefix import/");
         assertThat(texts("dialog td"))
                 .containsExactly(
                         "1, 2, 3, 5, 6, 7, 8, 9, 10, 11 … (19)",
                         "",
                         "it is not a JSON object",
                         "4",
-                        "import/no",
+                        "no",
                         "value is base64, and needs \"op\":\"put\"; put plain text in the field text");
         browser.click("Close");
         assertThat(get("import/no").statusCode()).isEqualTo(404);
-        browser.click("Import…");
-        browser.awaitText("Keys that exist are replaced.");
-        picture("import-question-phone", PHONE, false);
-        browser.click("Cancel");
 
         choose("large.jsonl", "i => 'x'.repeat(1 << 20)", 17);
-        browser.awaitText("Nothing was imported: large.jsonl has more than 16 MiB.");
+        browser.awaitText("Import: not done. The file large.jsonl has more than 16 MiB.");
+    }
+
+    @Test
+    void anImportRefusesWhatTheCommandRefuses() throws Exception {
+        browser.load(page + "#/keys/");
+        browser.awaitText("Keys that begin with");
+
+        for (String line : Files.readAllLines(Path.of("../import-lines.txt"))) {
+            if (!line.startsWith("#")) {
+                String file = Browser.quoted(line.replaceFirst("^\\w+ *", "").replace(" / ", "\n"));
+                JsonNode wrong = browser.eval("import('/dashboard/lines.js').then(lines =>"
+                        + " lines.itemsOf(new TextEncoder().encode(" + file + "), 'below/').wrong)");
+
+                assertThat(wrong.isEmpty()).as("%s: %s", line, wrong).isEqualTo(line.startsWith("taken"));
+            }
+        }
     }
 }

@@ -105,8 +105,7 @@ class PeopleGuideTest {
         admin.send("PUT", "/v1/kv/other", "not for team-a").is(201);
 
         logIn("ana", proxy);
-        browser.click("Keyspaces");
-        browser.click("team-a");
+        browser.awaitText("All keys of team-a");
         browser.click("greeting");
         browser.click("Edit");
         browser.type("text", "moin");
@@ -147,7 +146,7 @@ class PeopleGuideTest {
         logIn("ana", cleaningProxy);
         browser.load(cleaningProxy + "/?keyspace=team-a#/key/%2Fapp%2Furl");
 
-        browser.awaitText("a proxy redirected this request");
+        browser.awaitText("A proxy redirected this request");
         assertThat(stored("%2Fapp%2Furl")).isEqualTo("edited");
         assertThat(stored("app/url")).isEqualTo("without slash");
     }
@@ -181,6 +180,7 @@ class PeopleGuideTest {
         String post = "fetch('" + proxy + TEAM + "/batch', {method: 'POST', mode: 'no-cors', credentials: 'include',"
                 + " body: JSON.stringify({items: [{op: 'put', key: '%s', text: '1'}]})}).then(response => response.status)";
         logIn("ana", proxy);
+        browser.awaitText("All keys of team-a");
         assertThat(browser.eval(post.formatted("own")).asInt()).isEqualTo(200);
 
         browser.load(issuer + "/done");

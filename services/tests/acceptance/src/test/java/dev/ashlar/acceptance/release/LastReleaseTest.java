@@ -16,6 +16,7 @@ import dev.ashlar.acceptance.cluster.Http;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
 import dev.ashlar.acceptance.cluster.Settings;
+import dev.ashlar.acceptance.dashboard.MixedVersions;
 import dev.ashlar.acceptance.etcd.EtcdLoad;
 import dev.ashlar.acceptance.etcd.Secrets;
 import dev.ashlar.acceptance.history.Call;
@@ -117,6 +118,11 @@ class LastReleaseTest {
                 mixed.roll(current, LastReleaseTest::stopSafely, () -> {
                     eachVersionLeads.run();
                     mixed.checkFinalizeIsRefusedBy(current);
+                    MixedVersions.check(
+                            mixed.running(current, cluster.coordinators()),
+                            mixed.running(old, cluster.stores()),
+                            old.version(),
+                            token);
                     for (ServerProcess leader : mixed.storeOfEachVersion()) {
                         mixed.killAsLeader(leader);
                         awaitWrites(cluster, etcd);

@@ -81,6 +81,14 @@ final class MixedCluster {
         }
     }
 
+    /** The first of the processes that runs a build. */
+    ServerProcess running(Build build, List<ServerProcess> processes) {
+        return processes.stream()
+                .filter(process -> versions.get(process.name()).equals(build.version()))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** One store of each version that runs. */
     List<ServerProcess> storeOfEachVersion() {
         return List.copyOf(cluster.stores().stream()
