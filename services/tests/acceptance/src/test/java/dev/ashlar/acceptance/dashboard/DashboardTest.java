@@ -127,7 +127,7 @@ class DashboardTest extends Dashboard {
     @Test
     void keyspacesAreListedWithTheirLimits() throws Exception {
         URI team = URI.create(cluster.stores().getFirst().ports().url()
-                + "/v1/keyspaces/team-a?quota_bytes=1048576&requests_per_s=500");
+                + "/v1/keyspaces/team-a?quota_bytes=1048576&requests_per_s=500&retention=0");
         HttpRequest create =
                 HttpRequest.newBuilder(team).PUT(BodyPublishers.noBody()).build();
         assertThat(http.send(create, BodyHandlers.ofString()).statusCode()).isEqualTo(200);
