@@ -40,7 +40,7 @@ final class Locks {
         this.sender = sender;
     }
 
-    /** Refuses what the stores would refuse, without a request. */
+    /** Refuses what the stores would refuse, for a recipe that sends its requests in the background. */
     static void check(String name, String owner, Duration ttl) {
         Paths.lock(name);
         if (owner.isEmpty() || Utf8.bytes(owner).length > Limits.LOCK_OWNER_BYTES_MAX) {
@@ -71,7 +71,6 @@ final class Locks {
     }
 
     Optional<HeldLock> acquire(String name, String owner, Caller caller, Duration ttl, Duration wait) {
-        check(name, owner, ttl);
         Duration limit = wait.isNegative() ? Duration.ZERO : wait.compareTo(FOREVER) > 0 ? FOREVER : wait;
         LockRequests requests = new LockRequests(name, owner, ttl.toMillis() + "ms");
         AtomicLong sentNanos = new AtomicLong();

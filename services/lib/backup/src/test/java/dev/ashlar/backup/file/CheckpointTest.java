@@ -1,5 +1,6 @@
 package dev.ashlar.backup.file;
 
+import dev.ashlar.common.disk.DataDirectory;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -80,7 +81,7 @@ class CheckpointTest {
 
     @Test
     void aNewerDataFormatIsRefusedAndAnOlderOneSeedsNothing() throws IOException {
-        assertThatThrownBy(() -> verify(file(5, ""))).hasMessageContaining("restore it with a newer version");
+        assertThatThrownBy(() -> verify(file(DataDirectory.FORMAT + 1, ""))).hasMessageContaining("restore it with a newer version");
         assertThat(((Checkpoint) verify(file(3, ""))).canSeed()).isFalse();
     }
 

@@ -71,6 +71,10 @@ class ArchiveTest {
             LocalProcess first = archived.startArchiver();
             put(archived, "app/first", "1");
             archived.awaitArchived();
+            Http any = http(cluster.stores().getFirst());
+            any.send("PUT", "/v1/keyspaces/team", "").is(201);
+            any.send("PUT", "/v1/keyspaces/team/kv/member?ttl=1h", "a").is(201);
+            any.send("POST", "/v1/keyspaces/team/ttl/member?ttl=30d", "");
 
             archived.startArchiver();
             archived.awaitArchived();
@@ -93,6 +97,9 @@ class ArchiveTest {
             assertThat(archived.s3.keys())
                     .filteredOn(key -> key.contains("/bases/"))
                     .hasSize(1);
+            assertThat(recovered(archived, beforeMs, "--keyspace=team"))
+                    .as("the renewed ttl of a keyspace's key")
+                    .containsPattern("\"key\":\"member\".*\"ttl\":\"259\\d{7}ms\"");
             runRecipe(archived, Instant.ofEpochMilli(beforeMs));
             assertThat(AshlarCli.run(archived.environment(), "export", "app/").output())
                     .contains("without-store-0", "without-store-1", "without-store-2", "written after the mistake");
