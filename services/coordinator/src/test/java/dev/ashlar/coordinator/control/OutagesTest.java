@@ -60,6 +60,8 @@ class OutagesTest {
                 .map(event -> new Event(journal.newestId() + 1, nowMs, event.kind(), event.subject(), event.reason()))
                 .toList();
         journal.append(events);
-        return events.stream().map(event -> event.kind() + ": " + event.reason()).toList();
+        return events.stream()
+                .map(event -> event.kind() + ": " + event.reason())
+                .toList();
     }
 }

@@ -1,7 +1,5 @@
 package dev.ashlar.store.kv;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.security.MessageDigest;
@@ -34,6 +32,8 @@ import dev.ashlar.store.kv.command.KvSubmission;
 import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.kv.history.HistoryRows;
 import dev.ashlar.store.kv.scan.ScanRequest;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Golden test of the bytes that a shard of data format 4 stores, and sends to other stores. The digests are those of release
@@ -117,8 +117,8 @@ class ReleasedBytesTest {
                     kv.refusal(command);
                 }
             }
-            KvEnvelope last = KvEnvelope.of(
-                    KvFixture.put("session", "v", Precondition.NONE, 60_000), kv.nowMs, Optional.empty());
+            KvEnvelope last =
+                    KvEnvelope.of(KvFixture.put("session", "v", Precondition.NONE, 60_000), kv.nowMs, Optional.empty());
             kv.run(new KvSubmission(last.in(team), addingTo(results)));
 
             assertThat(expiries).isPositive();

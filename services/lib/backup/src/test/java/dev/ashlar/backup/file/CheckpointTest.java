@@ -1,6 +1,5 @@
 package dev.ashlar.backup.file;
 
-import dev.ashlar.common.disk.DataDirectory;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,6 +22,7 @@ import dev.ashlar.common.backup.CheckpointFile;
 import dev.ashlar.common.backup.Crc32c;
 import dev.ashlar.common.backup.ShardManifest;
 import dev.ashlar.common.backup.SnapshotRecords;
+import dev.ashlar.common.disk.DataDirectory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -81,7 +81,8 @@ class CheckpointTest {
 
     @Test
     void aNewerDataFormatIsRefusedAndAnOlderOneSeedsNothing() throws IOException {
-        assertThatThrownBy(() -> verify(file(DataDirectory.FORMAT + 1, ""))).hasMessageContaining("restore it with a newer version");
+        assertThatThrownBy(() -> verify(file(DataDirectory.FORMAT + 1, "")))
+                .hasMessageContaining("restore it with a newer version");
         assertThat(((Checkpoint) verify(file(3, ""))).canSeed()).isFalse();
     }
 

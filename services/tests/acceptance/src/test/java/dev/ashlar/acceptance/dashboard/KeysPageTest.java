@@ -254,7 +254,10 @@ class KeysPageTest extends Dashboard {
     void aLargeFileIsImportedAndAWrongOneIsNot() throws Exception {
         browser.load(page + "#/keys/import%2F");
 
-        choose("good.jsonl", "i => `{\"op\":\"put\",\"key\":\"${i}\",\"text\":\"value ${i}\",\"ttl\":\"1h\"}\\n`", 20_000);
+        choose(
+                "good.jsonl",
+                "i => `{\"op\":\"put\",\"key\":\"${i}\",\"text\":\"value ${i}\",\"ttl\":\"1h\"}\\n`",
+                20_000);
         browser.click("Import");
         browser.awaitText("Import of good.jsonl: 20,000 keys created.");
         browser.awaitText("value 10");

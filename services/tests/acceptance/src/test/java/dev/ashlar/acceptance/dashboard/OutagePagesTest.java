@@ -147,8 +147,10 @@ class OutagePagesTest extends Dashboard {
         browser.awaitText("This is no token");
         picture("token-phone", PHONE, false);
         cluster.await("all processes to know the new token", () -> cluster.processes().stream()
-                .allMatch(process ->
-                        new Http(process.ports().url(), next).send("GET", "/v1/cluster", "").status() == 200));
+                .allMatch(process -> new Http(process.ports().url(), next)
+                                .send("GET", "/v1/cluster", "")
+                                .status()
+                        == 200));
         browser.type("token", next);
         browser.click("Use token");
         browser.click("Save");
