@@ -2,10 +2,12 @@ package dev.ashlar.store.kv;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.ObjLongConsumer;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.mvcc.Keyspace;
@@ -24,6 +26,9 @@ import dev.ashlar.store.kv.row.TableSource;
 public final class LeasedLocks {
     /** Names that a list examines. More than it shows, since a lock may have waiters and no holder. */
     private static final int NAMES_MAX = 4 * Limits.LOCKS_LISTED_MAX;
+
+    /** Keys below the name of a lock that a search for its queue scans. */
+    private static final int KEYS_BELOW_MAX = 1_000;
 
     private final Keyspace view;
     private final KeySource keys;
@@ -73,21 +78,38 @@ public final class LeasedLocks {
         if (view.leaseCount(1) == 0) {
             return Optional.empty();
         }
-        StoredKey[] oldest = {null};
-        keys.scan(NameRange.ofPrefix(name + "/"), false, key -> {
-            if (LockKeys.lockOfEntry(key.name(), key.lease()).equals(Optional.of(name))
-                    && (oldest[0] == null
-                            || key.meta().createRevision() < oldest[0].meta().createRevision())) {
-                oldest[0] = key;
-            }
-            return true;
-        });
-        StoredKey first = oldest[0];
+        StoredKey first = entries(name).stream()
+                .min(Comparator.comparingLong(key -> key.meta().createRevision()))
+                .orElse(null);
         return first == null
                         || LockKeys.waiterIn(name, first.value().read(), first.lease())
                                 .isPresent()
                 ? Optional.empty()
                 : Optional.of(holder(LockKeys.etcdOwner(first.lease()), first));
+    }
+
+    /** The entries of a lock's queue. They are sought among the keys of leases if much data lies below the name. */
+    private List<StoredKey> entries(String name) throws IOException {
+        List<byte[]> names = new ArrayList<>();
+        ObjLongConsumer<byte[]> keepEntry = (key, lease) -> {
+            if (LockKeys.lockOfEntry(key, lease).equals(Optional.of(name))) {
+                names.add(key);
+            }
+        };
+        int[] scanned = {0};
+        keys.scan(NameRange.ofPrefix(name + "/"), false, key -> {
+            keepEntry.accept(key.name(), key.lease());
+            return ++scanned[0] < KEYS_BELOW_MAX;
+        });
+        if (scanned[0] == KEYS_BELOW_MAX) {
+            names.clear();
+            view.forEachLeasedKey((key, lease) -> keepEntry.accept(key.toByteArray(), lease));
+        }
+        List<StoredKey> entries = new ArrayList<>();
+        for (byte[] entry : names) {
+            keys.get(entry).ifPresent(entries::add);
+        }
+        return entries;
     }
 
     private LockHolder holder(String owner, StoredKey key) throws IOException {

@@ -4,6 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.Test;
@@ -99,6 +101,23 @@ class LocksOfBothApisTest {
         revoke("default", lease);
         assertThat(waiting.join().path("acquired").asBoolean()).isTrue();
         http().send("DELETE", "/v1/locks/etcd-first?owner=patient", "").is(204);
+    }
+
+    @Test
+    void inDefaultAnEtcdHolderIsFoundBehindMuchDataOfTheSameName() {
+        String data = IntStream.range(0, 1_100)
+                .mapToObj(i -> "{\"op\":\"put\",\"key\":\"crowded/#" + i + "\",\"text\":\"v\"}")
+                .collect(Collectors.joining(",", "{\"items\":[", "]}"));
+        http().post("/v1/batch", data);
+        long lease = grant("default");
+        assertThat(lock("default", "crowded", lease).has("key")).isTrue();
+
+        JsonNode refused = http().send("POST", "/v1/locks/crowded", ME).is(409).json();
+
+        assertThat(refused.path("owner").asText()).isEqualTo("etcd:%016x".formatted(lease));
+        revoke("default", lease);
+        assertThat(http().post("/v1/locks/crowded", ME).path("acquired").asBoolean())
+                .isTrue();
     }
 
     /** The entry may be committed before the row, between the leader's first read and the row, or after the row. */
