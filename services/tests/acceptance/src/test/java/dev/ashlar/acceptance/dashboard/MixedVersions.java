@@ -19,7 +19,8 @@ public final class MixedVersions {
      */
     public static void check(ServerProcess coordinator, ServerProcess oldStore, String oldVersion, String token) {
         Http store = new Http(oldStore.ports().url(), token);
-        store.send("PUT", "/v1/kv/page/a?ttl=1h", "old").is(201);
+        // The values are numbers, since the WatchClient of the rollout parses the value of every key.
+        store.send("PUT", "/v1/kv/page/a?ttl=1h", "1").is(201);
         store.post("/v1/locks/page/job", "{\"owner\":\"worker-1\",\"ttl\":\"1h\"}");
         try (Browser browser = Browser.open().orElseThrow()) {
             browser.load(coordinator.ports().url() + "/#/live");
@@ -34,10 +35,10 @@ public final class MixedVersions {
 
             browser.eval("location.hash = '#/key/page%2Fa'");
             browser.click("Edit");
-            browser.type("text", "new");
+            browser.type("text", "2");
             browser.click("Save");
             browser.awaitText("Saved.");
-            assertThat(store.send("GET", "/v1/kv/page/a", "").body()).isEqualTo("new");
+            assertThat(store.send("GET", "/v1/kv/page/a", "").body()).isEqualTo("2");
 
             browser.click("page/");
             browser.click("Delete all…");
