@@ -24,10 +24,13 @@ export function table(columns, rows) {
     el('thead', {}, el('tr', {}, ...columns.map(name => el('th', { scope: 'col' }, name)))), el('tbody', {}, ...body));
 }
 
-let pressed = false;
-addEventListener('pointerdown', () => { pressed = true; }, true);
+/** The longest time for which a press delays drawing. A press that opens a context menu may have no pointerup. */
+const PRESS_MS_MAX = 500;
+
+let pressedUntil = 0;
+addEventListener('pointerdown', () => { pressedUntil = performance.now() + PRESS_MS_MAX; }, true);
 for (const end of ['pointerup', 'pointercancel']) {
-  addEventListener(end, () => setTimeout(() => { pressed = false; }), true);
+  addEventListener(end, () => setTimeout(() => { pressedUntil = 0; }), true);
 }
 
 /**
@@ -35,7 +38,7 @@ for (const end of ['pointerup', 'pointercancel']) {
  * and how far a table was scrolled. Nothing moves away under a pressed button: the next time draws it.
  */
 export function redraw(place, ...nodes) {
-  if (pressed) return;
+  if (performance.now() < pressedUntil) return;
   const focused = place.contains(document.activeElement) ? document.activeElement.id : '';
   patch(place, nodes);
   if (focused) byId(focused)?.focus({ preventScroll: true });

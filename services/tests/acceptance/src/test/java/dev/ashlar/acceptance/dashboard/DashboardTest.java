@@ -167,6 +167,18 @@ class DashboardTest extends Dashboard {
         assertThat(texts("td[data-label='Requests a second']")).containsExactly("");
     }
 
+    /** A press that opens a context menu may have no {@code pointerup}. */
+    @Test
+    void aPressWithoutAnEndDoesNotFreezeThePage() {
+        browser.load(page);
+        browser.awaitText("follows; press it");
+
+        browser.eval("document.body.dispatchEvent(new PointerEvent('pointerdown', {button: 2}))");
+        changeCluster("view.source = 'another coordinator'");
+
+        browser.awaitText("seen by another coordinator");
+    }
+
     @Test
     void theRecoverablePeriodIsShownAndMarkedWhenItIsOld() {
         browser.load(page);
