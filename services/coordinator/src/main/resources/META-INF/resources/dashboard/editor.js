@@ -1,6 +1,6 @@
 // The form for a value. It saves only over the version that the person has seen, and shows any other beside the edit.
 import { busy, change, DONE, isBusy, NOT_DONE, tellFailure, UNKNOWN } from './change.js';
-import { button, duration, el, question, tell } from './dom.js';
+import { button, duration, el, question, sentence, tell } from './dom.js';
 import { forField } from './text.js';
 import { contentOf, keyPath, pane, readVersion, sameBytes } from './version.js';
 
@@ -96,7 +96,7 @@ export function editor({ key, name, stored, draft = stored, done, cancel = done 
 
   async function save() {
     if (!await isMeant(keyName(), fields.version(), seen) || isBusy()) return;
-    await busy('Saving…', write).catch(refused => tellFailure('Save', { outcome: NOT_DONE, refused }));
+    await busy('Saving…', write).catch(refused => tellUnsaved({ outcome: NOT_DONE, refused }));
     if (!conflict.hidden) conflict.focus();
   }
 
@@ -114,7 +114,16 @@ export function editor({ key, name, stored, draft = stored, done, cancel = done 
     if (result.outcome === DONE) return leave(done, 'Saved.');
     if (result.outcome === UNKNOWN) doubtful.push(mine);
     else if (result.refused.status === 412) return onConflict(await readVersion(keyName()));
-    return tellFailure('Save', result, 'Your text is still here. Save again to find out: nothing is written twice.');
+    return tellUnsaved(result);
+  }
+
+  function tellUnsaved(result) {
+    if (result.outcome === NOT_DONE && doubtful.length) {
+      const reason = sentence(result.refused.message);
+      tell(`Save: the outcome of your earlier save is still unknown. This attempt was not done. ${reason}`, 'unknown');
+    } else {
+      tellFailure('Save', result, 'Your text is still here. Save again to find out: nothing is written twice.');
+    }
   }
 
   function onConflict(now) {
@@ -141,6 +150,7 @@ export function editor({ key, name, stored, draft = stored, done, cancel = done 
         button('Keep what is stored', () => leave(done, 'The stored version stays.', 'plain')),
         button('Replace it with yours', () => form.reportValidity() && save(), { className: 'danger' })));
     seen = now;
+    doubtful = [];
     setUnsaved(form.isConnected || unsaved);
     showConflict(true);
     if (!form.isConnected) tell(`Save: not done. ${title}.`, 'failed');

@@ -379,6 +379,12 @@ class KeyPageTest extends Dashboard {
             browser.awaitText("Save: the outcome is unknown");
         });
         browser.awaitTrue("window.lostResponses === 4");
+        browser.eval("(real => { window.fetch = async (path, options) => {"
+                + " if (options.method !== 'PUT') return real(path, options);"
+                + " window.fetch = real;"
+                + " return Response.json({code: 'no_leader', detail: 'no leader'}, {status: 503}); }; })(fetch)");
+        browser.click("Save");
+        browser.awaitText("the outcome of your earlier save is still unknown");
         browser.click("Save");
         browser.awaitText("Saved.");
         assertThat(stored("clicked")).isEqualTo("third");
