@@ -287,6 +287,25 @@ class KeysPageTest extends Dashboard {
     }
 
     @Test
+    void aFileInAnotherFormatIsLeftToTheCommand() {
+        List<List<String>> files = List.of(
+                List.of("etcd.json", "{'header':{},'kvs':[{'key':'YQ==','value':'Yg=='}],'count':1}"),
+                List.of("consul.json", "[\n{\n'key': 'a',\n'flags': 0,\n'value': 'eA=='\n}\n]\n"),
+                List.of("array.json", "[{'key':'a','text':'b'}]"));
+        browser.load(page + "#/keys/formats%2F");
+
+        for (List<String> file : files) {
+            choose(file.getFirst(), "i => " + Browser.quoted(file.getLast().replace('\'', '"')), 1);
+
+            browser.awaitText("Nothing was imported from " + file.getFirst());
+            assertThat(texts("dialog code")).contains("ashlar import FILE --prefix formats/");
+            browser.click("Close");
+        }
+
+        assertThat(store().get("/v1/kv?prefix=formats/").path("items").size()).isZero();
+    }
+
+    @Test
     void anImportRefusesWhatTheCommandRefuses() throws Exception {
         browser.load(page + "#/keys/");
         browser.awaitText("Keys that begin with");
