@@ -167,6 +167,23 @@ class DashboardTest extends Dashboard {
         assertThat(texts("td[data-label='Requests a second']")).containsExactly("");
     }
 
+    @Test
+    void aSilentConnectionEndsTheClaimOfHealthUntilAnotherOneResponds() throws Exception {
+        try (SilentRelay relay = new SilentRelay(URI.create(page).getPort())) {
+            browser.load(relay.url() + "/#/live");
+            browser.awaitText("Another failure loses the quorum.");
+
+            relay.setSilent(true);
+            browser.awaitText("Not current: no response came in time.");
+            assertThat(texts("#health")).containsExactly("no response");
+            assertThat(texts("#summary")).containsExactly("It is not known whether the cluster serves.");
+            assertThat(texts(".process.serving")).isEmpty();
+
+            relay.setSilent(false);
+            browser.awaitText("Another failure loses the quorum.");
+        }
+    }
+
     /** A press that opens a context menu may have no {@code pointerup}. */
     @Test
     void aPressWithoutAnEndDoesNotFreezeThePage() {
