@@ -93,7 +93,7 @@ class ReplicasLeftOverTest {
                     (self, method, arguments) -> switch (method.getName()) {
                         case "storedGroups" -> Set.of();
                         case "storedReplica" -> 0L;
-                        case "close", "onNewLeader" -> null;
+                        case "close", "onNewLeader", "diskVerified" -> null;
                         default -> throw new AssertionError(method);
                     });
         }

@@ -137,7 +137,7 @@ class ReplicasOnAFullDiskTest {
                         case "start" -> untouched(ReplicatedGroup.class);
                         case "startWitness" -> witnesses.add(arguments[0]);
                         case "diskFull" -> false;
-                        case "close", "onNewLeader" -> null;
+                        case "close", "onNewLeader", "diskVerified" -> null;
                         default -> throw new AssertionError(method);
                     });
         }
