@@ -137,7 +137,8 @@ final class LeaderAtLimits {
 
     private void proposeThoseOfTheHttpApi() throws IOException {
         List<Class<?>> kinds = Stream.of(KvCommand.class.getPermittedSubclasses())
-                .filter(kind -> kind != KvCommand.Renew.class) // The pinned log has data format 4.
+                // The pinned log has data format 4, which lacks these kinds.
+                .filter(kind -> kind != KvCommand.Renew.class && kind != KvCommand.Batch.class)
                 .sorted(Comparator.comparing(Class::getName))
                 .toList();
         for (Class<?> kind : kinds) {
