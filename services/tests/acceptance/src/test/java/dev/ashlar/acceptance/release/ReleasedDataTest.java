@@ -73,8 +73,8 @@ class ReleasedDataTest {
     }
 
     @Test
-    void everyEarlierFormatHasAnArchive() throws IOException {
-        for (int format = 1; format < DataDirectory.FORMAT; format++) {
+    void everyFormatHasAnArchive() throws IOException {
+        for (int format = 1; format <= DataDirectory.FORMAT; format++) {
             assertThat(dataDirectories()).contains("format" + format);
         }
     }
