@@ -1,11 +1,12 @@
 package dev.ashlar.raft.engine;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftRole;
-import io.microraft.impl.state.RaftState;
 import io.microraft.model.log.BaseLogEntry;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.PreVoteRequest;
@@ -33,34 +34,41 @@ final class Unverified {
         }
     }
 
+    /** The state of the replica that the rule reads. */
+    record Own(RaftEndpoint endpoint, RaftRole role, int term, BaseLogEntry last, Collection<RaftEndpoint> otherVoters) {}
+
     private final Engine engine;
+    private final Supplier<Own> own;
     private final Map<RaftEndpoint, LogEnd> logs = new HashMap<>();
     private boolean hasCaughtUp;
 
-    Unverified(Engine engine) {
+    Unverified(Engine engine, Supplier<Own> own) {
         this.engine = engine;
+        this.own = own;
     }
 
     /** Whether the replica may handle a message. Notes the log of a candidate. */
-    boolean admits(RaftState raft, RaftMessage message) {
+    boolean admits(RaftMessage message) {
         if (hasCaughtUp || engine.isDiskVerified()) {
             return true;
         }
+        Own raft = own.get();
         return switch (message) {
             case PreVoteRequest request ->
                 supports(raft, request.getSender(), new LogEnd(request.getLastLogTerm(), request.getLastLogIndex()));
             case VoteRequest request ->
                 supports(raft, request.getSender(), new LogEnd(request.getLastLogTerm(), request.getLastLogIndex()));
-            case PreVoteResponse vote -> !vote.isGranted() || isNewest(raft, raft.localEndpoint(), ownLog(raft));
+            case PreVoteResponse vote -> !vote.isGranted() || isNewest(raft, raft.endpoint(), ownLog(raft));
             default -> true;
         };
     }
 
     /** Called after the replica has handled a message. */
-    void handled(RaftState raft, RaftMessage message) {
+    void handled(RaftMessage message) {
         if (hasCaughtUp) {
             return;
         }
+        Own raft = own.get();
         // A log that ends in the leader's term is a prefix of the leader's log, with all entries of earlier terms.
         hasCaughtUp = raft.role() == RaftRole.LEADER
                 || (message instanceof AppendEntriesRequest request
@@ -68,19 +76,18 @@ final class Unverified {
                         && ownLog(raft).isAtLeast(new LogEnd(request.getTerm(), request.getCommitIndex())));
     }
 
-    private boolean supports(RaftState raft, RaftEndpoint candidate, LogEnd log) {
+    private boolean supports(Own raft, RaftEndpoint candidate, LogEnd log) {
         logs.put(candidate, log);
         return isNewest(raft, candidate, log);
     }
 
-    private boolean isNewest(RaftState raft, RaftEndpoint candidate, LogEnd log) {
-        return raft.remoteVotingMembers().stream()
+    private boolean isNewest(Own raft, RaftEndpoint candidate, LogEnd log) {
+        return raft.otherVoters().stream()
                 .filter(voter -> !voter.equals(candidate))
                 .allMatch(voter -> logs.containsKey(voter) && log.isAtLeast(logs.get(voter)));
     }
 
-    private static LogEnd ownLog(RaftState raft) {
-        BaseLogEntry last = raft.log().lastLogOrSnapshotEntry();
-        return new LogEnd(last.getTerm(), last.getIndex());
+    private static LogEnd ownLog(Own raft) {
+        return new LogEnd(raft.last().getTerm(), raft.last().getIndex());
     }
 }
