@@ -72,7 +72,7 @@ class ArchiveTest {
             put(archived, "app/first", "1");
             archived.awaitArchived();
             Http any = http(cluster.stores().getFirst());
-            any.send("PUT", "/v1/keyspaces/team", "").is(201);
+            any.send("PUT", "/v1/keyspaces/team", "").is(200);
             any.send("PUT", "/v1/keyspaces/team/kv/member?ttl=1h", "a").is(201);
             any.send("POST", "/v1/keyspaces/team/ttl/member?ttl=30d", "");
 

@@ -30,7 +30,7 @@ class EditedFilesTest {
     static Stream<Named<UnaryOperator<String>>> edits() {
         return Stream.of(
                 Named.of("byte order mark and CRLF", text -> "\uFEFF" + text.replace("\n", "\r\n")),
-                Named.of("quotes and comments", text -> text.replaceAll("(name|newName): ([^ ,]+)", "$1:   \"$2\"")
+                Named.of("quotes and comments", text -> text.replaceAll("(name|newName): ([^ ,}]+)", "$1:   \"$2\"")
                         .replaceAll("- (\\.\\./\\S+)", "- '$1'")
                         .replace("\n", " # was count: 9, newTag: 9, - ../../production/stop\n")),
                 Named.of("other indentation, flow style, no final newline", text -> text.replaceAll(
