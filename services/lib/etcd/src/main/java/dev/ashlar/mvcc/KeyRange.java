@@ -31,6 +31,16 @@ public record KeyRange(ByteString key, ByteString end) {
         return compare(candidate, key) >= 0 && (isOpen() || compare(candidate, end) < 0);
     }
 
+    /** Whether a key is below the end of this range. */
+    public boolean endsAfter(ByteString candidate) {
+        return isOneKey() ? compare(candidate, key) <= 0 : isOpen() || compare(candidate, end) < 0;
+    }
+
+    /** Whether this range ends after another one. Of two ranges with the same last key, either may count as the later. */
+    public boolean endsAfter(KeyRange other) {
+        return !other.isOpen() && endsAfter(other.isOneKey() ? other.key : other.end);
+    }
+
     /** Whether every key of another range is in this one. */
     public boolean covers(KeyRange other) {
         if (other.isOneKey() || isOneKey()) {

@@ -3,8 +3,8 @@ package dev.ashlar.store.watch;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 import com.google.protobuf.ByteString;
 import io.vertx.core.AsyncResult;
@@ -19,7 +19,9 @@ import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.call.Backend;
+import dev.ashlar.etcd.feed.ChangePages.Detail;
 import dev.ashlar.etcd.feed.Page;
+import dev.ashlar.etcd.feed.WatchIndex;
 import dev.ashlar.etcd.proto.Event;
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.mvcc.Changes;
@@ -44,12 +46,9 @@ import dev.ashlar.store.replica.Replicas;
  *   <li>Keys that {@code /v1/kv} cannot name are left out.
  * </ol>
  *
- * <p>Belongs to the event loop of its connection.
+ * <p>While it is up to date, it sleeps in a {@link WatchIndex}. Belongs to the event loop of its connection.
  */
-final class KeyspaceWatch {
-    /** Interval of the checks, and of the retries of a page that could not be read. */
-    private static final long TICK_MS = 1_000;
-
+final class KeyspaceWatch implements WatchIndex.Reader {
     private static final int TICKS_PER_HEARTBEAT = 10;
 
     /** What a watch keeps beside its key. */
@@ -74,11 +73,18 @@ final class KeyspaceWatch {
     private final Sink sink;
     private final Consumer<ApiException> refused;
     private final Context loop;
-    private final AtomicBoolean isSignalled = new AtomicBoolean();
-    private Runnable stopListening = () -> {};
-    private long timer = -1;
+    private final Function<KeyspaceWatch, Runnable> ticker;
+    private Runnable stopTicks = () -> {};
     private long ticks;
+
+    /** Null until the watch begins, as is {@link #entry}. */
+    private WatchIndex.Member index;
+
+    private WatchIndex.Entry entry;
+
+    /** While the watch sleeps, {@link #entry} has the revision. */
     private long revision;
+
     private int change;
 
     /** The last revision that needed a first pass, and its last wanted change as far as that pass has come. */
@@ -98,6 +104,7 @@ final class KeyspaceWatch {
     /**
      * @param check throws an {@link ApiException} when the keyspace does not permit the watch
      * @param history tells the cursors of this keyspace from all others
+     * @param ticker has {@link #tick} called every second, and returns what ends that
      */
     KeyspaceWatch(
             Backend backend,
@@ -106,7 +113,9 @@ final class KeyspaceWatch {
             Filter filter,
             Sink sink,
             Consumer<ApiException> refused,
-            Context loop) {
+            Context loop,
+            Function<KeyspaceWatch, Runnable> ticker) {
+        this.ticker = ticker;
         this.backend = backend;
         this.session = backend.load().account().empty(Resource.SESSION_BYTES);
         this.text = backend.load().account().empty(Resource.RESPONSE_BYTES);
@@ -148,8 +157,9 @@ final class KeyspaceWatch {
             return;
         }
         revision = revision == 0 ? newest + 1 : revision;
-        stopListening = backend.listen(this::signal);
-        timer = loop.owner().setPeriodic(TICK_MS, tick -> tick());
+        index = backend.changes().join(loop, Detail.CONTENT_TYPES, this);
+        entry = index.add(wanted, newest, next -> revision = next);
+        stopTicks = ticker.apply(this);
         if (revision > newest) {
             open();
         }
@@ -164,25 +174,27 @@ final class KeyspaceWatch {
         }
     }
 
-    /** Any thread. */
-    private void signal() {
-        if (isSignalled.compareAndSet(false, true)) {
-            loop.runOnContext(now -> {
-                isSignalled.set(false);
-                proceed();
-            });
-        }
+    private void proceedLater() {
+        loop.runOnContext(now -> proceed());
     }
 
-    private void tick() {
+    /** Ends the watch if it cannot go on, and tries again what has failed. Returns whether the watch goes on. */
+    boolean check() {
         backend.problem().ifPresent(problem -> fail(problem.exception()));
-        if (isClosed || !isPermitted()) {
-            return;
+        if (!isClosed && isPermitted()) {
+            proceed();
         }
-        if (++ticks % TICKS_PER_HEARTBEAT == 0 && isOpen) {
+        return !isClosed;
+    }
+
+    /** Sends a heartbeat when one is due, and tries again what has failed. */
+    void tick() {
+        if (!isClosed && ++ticks % TICKS_PER_HEARTBEAT == 0 && isOpen) {
             heartbeat();
         }
-        proceed();
+        if (!entry.isAsleep()) {
+            proceed();
+        }
     }
 
     private void heartbeat() {
@@ -193,31 +205,57 @@ final class KeyspaceWatch {
         }
     }
 
-    private void proceed() {
-        if (!isClosed && !isBusy && revision <= backend.revision()) {
-            isBusy = true;
-            backend.changes().readWithContentTypes(loop, revision, lookahead > 0 ? lookahead : change, read -> {
-                take(read);
-                text.resize(0);
-            });
+    @Override
+    public void proceed() {
+        if (isClosed) {
+            return;
         }
+        boolean sleeps = entry.isAsleep() || (isBetweenRevisions() && entry.sleep(revision));
+        if (sleeps) {
+            text.resize(0);
+        } else if (!isBusy && revision <= backend.revision()) {
+            isBusy = true;
+            backend.changes()
+                    .read(loop, revision, lookahead > 0 ? lookahead : change, Detail.CONTENT_TYPES, this::take);
+        }
+        index.follow(!entry.isAsleep());
+    }
+
+    private boolean isBetweenRevisions() {
+        return isOpen && !isBusy && change == 0 && lookahead == 0;
+    }
+
+    @Override
+    public void offer(long from, Detail detail, Page page) {
+        if (!entry.isAsleep() && isBetweenRevisions() && revision == from) {
+            take(page);
+        }
+        proceed();
     }
 
     private void take(AsyncResult<Page> read) {
         isBusy = false;
-        if (read.failed()) {
-            if (errorOf(read.cause()) != EtcdError.NO_LEADER && errorOf(read.cause()) != EtcdError.TOO_MANY_REQUESTS) {
-                fail(read.cause());
-            }
-        } else if (!isClosed && isPermitted()) {
-            Changes changes = read.result().changes();
+        if (read.succeeded()) {
+            take(read.result());
+            return;
+        }
+        text.resize(0);
+        if (errorOf(read.cause()) != EtcdError.NO_LEADER && errorOf(read.cause()) != EtcdError.TOO_MANY_REQUESTS) {
+            fail(read.cause());
+        }
+    }
+
+    private void take(Page page) {
+        if (!isClosed && isPermitted()) {
+            Changes changes = page.changes();
             if (revision < changes.compacted()) {
                 compacted("the keyspace no longer has the events after this cursor");
             } else if (changes.to() >= revision || changes.isPartial()) {
                 open();
-                send(read.result());
+                send(page);
             }
         }
+        text.resize(0);
     }
 
     private void send(Page page) {
@@ -232,7 +270,7 @@ final class KeyspaceWatch {
             return;
         }
         if (!selected.isEmpty() && page.batch(selected, false, true).isEmpty()) {
-            signal(); // Other watches have used up the memory of this page.
+            proceedLater(); // Other watches have used up the memory of this page.
             return;
         }
         long bytes = selected.stream()
@@ -257,13 +295,13 @@ final class KeyspaceWatch {
         revision = changes.to() + 1;
         change = changes.nextChange();
         if (out.isEmpty()) {
-            signal();
+            proceedLater();
             return;
         }
         isBusy = true;
         sink.write(Buffer.buffer(out.toString()), () -> {
             isBusy = false;
-            signal();
+            proceedLater();
         });
     }
 
@@ -280,7 +318,7 @@ final class KeyspaceWatch {
                 .max()
                 .ifPresent(last -> lastWanted = page.changeOf(last));
         lookahead = changes.to() < largeRevision ? changes.nextChange() : 0;
-        signal();
+        proceedLater();
     }
 
     /** Without room the page is dropped, and read again when there is room. */
@@ -326,7 +364,7 @@ final class KeyspaceWatch {
     }
 
     private String cursor() {
-        return WatchCursor.encode(history, new long[] {revision, change});
+        return WatchCursor.encode(history, new long[] {entry.isAsleep() ? entry.next() : revision, change});
     }
 
     private boolean isPermitted() {
@@ -371,8 +409,11 @@ final class KeyspaceWatch {
             backend.load().unwatch(1);
             session.close();
             text.close();
-            stopListening.run();
-            loop.owner().cancelTimer(timer);
+            stopTicks.run();
+            if (index != null) {
+                entry.remove();
+                index.close();
+            }
         }
     }
 }

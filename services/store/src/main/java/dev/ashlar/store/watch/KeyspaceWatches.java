@@ -1,5 +1,6 @@
 package dev.ashlar.store.watch;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import jakarta.inject.Inject;
@@ -36,6 +37,10 @@ public class KeyspaceWatches {
         }
     }
 
+    /** Interval of the checks, and of the retries of a page that could not be read. */
+    private static final long TICK_MS = 1_000;
+
+    private final SharedTimers<KeyspaceWatch> timers = new SharedTimers<>(TICK_MS, KeyspaceWatches::tick);
     private final ClusterMap map;
     private final Replicas replicas;
 
@@ -59,10 +64,27 @@ public class KeyspaceWatches {
             Consumer<ApiException> refused,
             Context context) {
         String history = map.state().clusterId() + "/" + keyspace.number();
-        KeyspaceWatch watch =
-                new KeyspaceWatch(backend, () -> check(keyspace), history, filter, sink, refused, context);
+        List<Object> sameChecks = List.of(backend, keyspace.hasToken());
+        KeyspaceWatch watch = new KeyspaceWatch(
+                backend,
+                () -> check(keyspace),
+                history,
+                filter,
+                sink,
+                refused,
+                context,
+                begun -> timers.add(context, sameChecks, begun));
         watch.start(cursor);
         return watch::close;
+    }
+
+    /** The watches of a timer have the same checks, so one that passes them stands for the rest. */
+    private static void tick(List<KeyspaceWatch> watches) {
+        boolean hasPassed = false;
+        for (KeyspaceWatch watch : watches) {
+            hasPassed = hasPassed || watch.check();
+            watch.tick();
+        }
     }
 
     /** A store without the keyspace gets its changes from the leader, which refuses them when logins are on. */

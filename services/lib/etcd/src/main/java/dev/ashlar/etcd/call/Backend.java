@@ -89,9 +89,6 @@ public interface Backend {
     /** The changes of the keyspace, at least up to {@link #revision()}. */
     ChangePages changes();
 
-    /** Has a task run after each change, on any thread; it must return at once. Returns what ends that. */
-    Runnable listen(Runnable task);
-
     /** What the clients of the keyspace use of this store. */
     Load load();
 

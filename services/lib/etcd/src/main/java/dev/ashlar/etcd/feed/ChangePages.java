@@ -1,6 +1,7 @@
 package dev.ashlar.etcd.feed;
 
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 
 import io.netty.channel.EventLoop;
 import io.vertx.core.AsyncResult;
@@ -40,16 +43,23 @@ public final class ChangePages {
     /** Limit for a page that can be read and encoded within a small reservation. */
     public static final int SMALL_PAGE_BYTES = (int) (Budget.SMALL_BYTES / (1 + Page.COPIES));
 
+    /** What a page has beside the events. */
+    public enum Detail {
+        NONE,
+        PREV_KV,
+        /** {@link Changes#contentTypes}. */
+        CONTENT_TYPES
+    }
+
     /** The methods that a record generates are slow in a native image, so they are written out. */
-    private record Wanted(Context loop, long revision, int change, boolean prevKv, boolean contentTypes) {
+    private record Wanted(Context loop, long revision, int change, Detail detail) {
         @Override
         public boolean equals(Object other) {
             return other instanceof Wanted that
                     && loop.equals(that.loop)
                     && revision == that.revision
                     && change == that.change
-                    && prevKv == that.prevKv
-                    && contentTypes == that.contentTypes;
+                    && detail == that.detail;
         }
 
         @Override
@@ -59,12 +69,17 @@ public final class ChangePages {
 
         ChangeQuery query(boolean isSmall) {
             int bytesMax = isSmall ? SMALL_PAGE_BYTES : PAGE_BYTES;
-            return new ChangeQuery(revision, change, prevKv, bytesMax, isSmall, contentTypes);
+            return new ChangeQuery(
+                    revision, change, detail == Detail.PREV_KV, bytesMax, isSmall, detail == Detail.CONTENT_TYPES);
         }
     }
 
     private final Load load;
     private final Function<ChangeQuery, Future<Changes>> source;
+    private final LongSupplier revision;
+    private final UnaryOperator<Runnable> listen;
+    /** The indexes that have members. Each inner map belongs to the event loop in its key. */
+    private final Map<Context, Map<Detail, WatchIndex>> indexes = new ConcurrentHashMap<>();
     /** The reads in flight. Each list belongs to the event loop in its key. */
     private final Map<Wanted, List<Handler<AsyncResult<Page>>>> reading = new ConcurrentHashMap<>();
 
@@ -72,10 +87,41 @@ public final class ChangePages {
     /** Whether the last page was so large that the next one will hardly be small. */
     private volatile boolean wasLarge;
 
-    /** @param source reads a page; its result comes later, on the event loop of the caller */
-    public ChangePages(Load load, Function<ChangeQuery, Future<Changes>> source) {
+    /**
+     * @param source reads a page; its result comes later, on the event loop of the caller
+     * @param revision the revision up to which the source has changes, at least
+     * @param listen has a task run after each change, on any thread, and returns what ends that
+     */
+    public ChangePages(
+            Load load,
+            Function<ChangeQuery, Future<Changes>> source,
+            LongSupplier revision,
+            UnaryOperator<Runnable> listen) {
         this.load = load;
         this.source = source;
+        this.revision = revision;
+        this.listen = listen;
+    }
+
+    /** Makes a reader a member of the index of its event loop. Must be called on the event loop of {@code loop}. */
+    public WatchIndex.Member join(Context loop, Detail detail, WatchIndex.Reader reader) {
+        Context root = ((ContextInternal) loop).unwrap();
+        Map<Detail, WatchIndex> ofLoop = indexes.computeIfAbsent(root, first -> new EnumMap<>(Detail.class));
+        return ofLoop.computeIfAbsent(
+                        detail,
+                        first -> new WatchIndex(this, root, detail, () -> {
+                            ofLoop.remove(detail);
+                            indexes.remove(root, Map.of());
+                        }))
+                .join(reader);
+    }
+
+    long revision() {
+        return revision.getAsLong();
+    }
+
+    Runnable listen(Runnable task) {
+        return listen.apply(task);
     }
 
     /**
@@ -84,16 +130,8 @@ public final class ChangePages {
      * @param change 0, or {@link Changes#nextChange} of the page before
      * @param reader may keep the page only by {@link Page#continueLater}: its memory is given back after the last reader
      */
-    public void read(Context loop, long revision, int change, boolean prevKv, Handler<AsyncResult<Page>> reader) {
-        read(new Wanted(loop, revision, change, prevKv, false), reader);
-    }
-
-    /** Reads a page with {@link Changes#contentTypes}, and without previous versions. */
-    public void readWithContentTypes(Context loop, long revision, int change, Handler<AsyncResult<Page>> reader) {
-        read(new Wanted(loop, revision, change, false, true), reader);
-    }
-
-    private void read(Wanted wanted, Handler<AsyncResult<Page>> reader) {
+    public void read(Context loop, long revision, int change, Detail detail, Handler<AsyncResult<Page>> reader) {
+        Wanted wanted = new Wanted(loop, revision, change, detail);
         List<Handler<AsyncResult<Page>>> readers = reading.computeIfAbsent(wanted, first -> new ArrayList<>());
         readers.add(reader);
         if (readers.size() == 1) {

@@ -6,11 +6,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
+import com.google.protobuf.ByteString;
 import io.vertx.core.Context;
 
 import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.call.Backend;
+import dev.ashlar.etcd.feed.ChangePages.Detail;
 import dev.ashlar.etcd.feed.Page;
+import dev.ashlar.etcd.feed.WatchIndex;
 import dev.ashlar.etcd.proto.WatchCreateRequest;
 import dev.ashlar.etcd.proto.WatchRequest;
 import dev.ashlar.etcd.proto.WatchResponse;
@@ -34,14 +37,19 @@ import dev.ashlar.mvcc.EtcdException;
  *       only this store gets no changes, so that the client resumes at another one.
  * </ol>
  *
- * <p>Belongs to one event loop.
+ * <p>Watches that are up to date sleep in a {@link WatchIndex}, and the stream reads only for the others. Belongs to one event loop.
  */
-public final class WatchStream {
+public final class WatchStream implements WatchIndex.Reader {
     /** Id in a response that belongs to no watch, or to all of them. */
     private static final long NO_ID = -1;
 
     private static final int WATCHES_MAX = 10_000;
     private static final long NOT_WANTED = Long.MAX_VALUE;
+
+    /** A client that may send this request may have any watch, so its watches need no checks of their own. */
+    private static final WatchRequest ALL_KEYS = WatchRequest.newBuilder()
+            .setCreateRequest(WatchCreateRequest.newBuilder().setRangeEnd(ByteString.copyFrom(new byte[1])))
+            .build();
 
     /** Client of the stream. */
     public interface Out {
@@ -69,9 +77,15 @@ public final class WatchStream {
     private final Context loop;
     private final Out out;
     private final EventSender sender;
-    private final Runnable unlisten;
     private final Map<Long, Watcher> watchers = new TreeMap<>();
+    /** The watches that do not sleep in the index. */
+    private final Map<Long, Watcher> awake = new TreeMap<>();
+
     private final WatchRequests requests;
+    private WatchIndex.Member index;
+    /** Whether the pages of the index have previous values. All watches share one index, which keeps them in order. */
+    private boolean indexHasPrevKv;
+
     private Runnable whenReady = () -> {};
     private Runnable whenEmpty = () -> {};
     private long nextId;
@@ -103,7 +117,7 @@ public final class WatchStream {
         this.out = out;
         this.sender = new EventSender(backend, out);
         this.requests = new WatchRequests(load);
-        this.unlisten = backend.listen(() -> loop.runOnContext(changed -> proceed()));
+        this.index = backend.changes().join(loop, Detail.NONE, this);
     }
 
     /** Takes a request of the client. Requests are handled in their order. */
@@ -138,7 +152,7 @@ public final class WatchStream {
         isClosed = true;
         List.copyOf(watchers.values()).forEach(this::remove);
         requests.close();
-        unlisten.run();
+        index.close();
     }
 
     public boolean isClosed() {
@@ -175,6 +189,7 @@ public final class WatchStream {
     }
 
     /** Sends what there is to send. */
+    @Override
     public void proceed() {
         if (isProceeding || isClosed) {
             return;
@@ -190,10 +205,21 @@ public final class WatchStream {
         if (watchers.isEmpty() && requests.size() == 0 && !isClosed) {
             whenEmpty.run();
         }
+        sleepOrWake();
         if (out.isFull()) {
             sender.isLateAt(newest);
         } else if (!isReading && !isClosed) {
             readChanges();
+        }
+        index.follow(!awake.isEmpty() || requests.size() > 0 || progressWanted != NOT_WANTED);
+    }
+
+    /** A request for progress keeps all watches awake, since the index does not tell when it has passed a revision. */
+    private void sleepOrWake() {
+        if (progressWanted != NOT_WANTED) {
+            watchers.values().forEach(Watcher::wake);
+        } else if (!isReading && large == null) {
+            awake.values().removeIf(Watcher::sleep);
         }
     }
 
@@ -269,8 +295,20 @@ public final class WatchStream {
                 ? freeId()
                 : watcher.request().getWatchId();
         watcher.begin(id, newest);
+        if (watcher.wantsPrevKv() && !indexHasPrevKv) {
+            indexHasPrevKv = true;
+            index.close();
+            index = backend.changes().join(loop, Detail.PREV_KV, this);
+            watchers.values().forEach(this::enterIndex);
+        }
         watchers.put(id, watcher);
+        enterIndex(watcher);
         out.send(response(id, newest).setCreated(true).build());
+    }
+
+    private void enterIndex(Watcher watcher) {
+        watcher.enter(index, newest, woken -> awake.put(woken.id(), woken));
+        awake.put(watcher.id(), watcher);
     }
 
     private void refuse(String reason) {
@@ -321,6 +359,7 @@ public final class WatchStream {
 
     private void remove(Watcher watcher) {
         watchers.remove(watcher.id());
+        awake.remove(watcher.id());
         watcher.close();
         backend.load().unwatch(1);
     }
@@ -351,6 +390,7 @@ public final class WatchStream {
         if (!maySend()) {
             return;
         }
+        newest = Math.max(newest, backend.revision());
         for (Watcher watcher : List.copyOf(watchers.values())) {
             if (watcher.isSilent() && watcher.next() > newest && watcher.hasStarted(newest)) {
                 toldProgress = newest;
@@ -364,12 +404,15 @@ public final class WatchStream {
      * what has failed. Must be called now and then.
      */
     public void check() {
+        newest = Math.max(newest, backend.revision());
         if (backend.isCutOff()) {
             fail(EtcdError.BEHIND);
         } else if (!watchers.isEmpty()) {
             backend.problem().ifPresent(problem -> failUnlessTransient(problem.exception()));
         }
-        for (Watcher watcher : List.copyOf(watchers.values())) {
+        boolean mayWatchAll =
+                watchers.size() > 1 && refusal(() -> out.permit(ALL_KEYS)).isEmpty();
+        for (Watcher watcher : mayWatchAll ? List.<Watcher>of() : List.copyOf(watchers.values())) {
             refusal(() -> out.permit(watcher.whole())).ifPresent(refused -> {
                 if (isInResponse()) {
                     fail(refused);
@@ -390,33 +433,52 @@ public final class WatchStream {
         }
         long from = Long.MAX_VALUE;
         boolean anyPrevKv = false;
-        for (Watcher watcher : watchers.values()) {
+        for (Watcher watcher : awake.values()) {
             from = Math.min(from, watcher.next());
             anyPrevKv |= watcher.wantsPrevKv();
         }
         if (from <= newest) {
             // A watch that is created meanwhile may need earlier changes, or more of them.
-            List<Watcher> readers = List.copyOf(watchers.values());
+            List<Watcher> readers = List.copyOf(awake.values());
             read(from, 0, anyPrevKv, new Delivery(readers, anyPrevKv)::step);
+        }
+    }
+
+    @Override
+    public void offer(long from, Detail detail, Page page) {
+        boolean prevKv = detail == Detail.PREV_KV;
+        List<Watcher> readers = List.copyOf(awake.values());
+        boolean fits = !isReading && !isProceeding && large == null && !out.isFull();
+        for (Watcher watcher : readers) {
+            fits &= watcher.next() >= from && (prevKv || !watcher.wantsPrevKv());
+        }
+        if (!fits || !take(from, page, new Delivery(readers, prevKv)::step)) {
+            proceed();
         }
     }
 
     /** @param step takes the page for one watch, and returns whether another step follows */
     private void read(long revision, int change, boolean prevKv, Predicate<Page> step) {
         isReading = true;
-        backend.changes().read(loop, revision, change, prevKv, read -> {
+        backend.changes().read(loop, revision, change, prevKv ? Detail.PREV_KV : Detail.NONE, read -> {
             isReading = false;
             if (read.failed()) {
                 failUnlessTransient(read.cause());
-                return;
-            }
-            Changes changes = read.result().changes();
-            // Otherwise the replica that was read is behind the one that named the revision.
-            if (changes.to() >= revision || changes.isPartial()) {
-                newest = Math.max(newest, changes.to());
-                deliver(read.result(), step);
+            } else {
+                take(revision, read.result(), step);
             }
         });
+    }
+
+    /** Delivers a page. Returns false when the replica that was read is behind the one that named the revision. */
+    private boolean take(long revision, Page page, Predicate<Page> step) {
+        Changes changes = page.changes();
+        if (changes.to() < revision && !changes.isPartial()) {
+            return false;
+        }
+        newest = Math.max(newest, changes.to());
+        deliver(page, step);
+        return true;
     }
 
     private void deliver(Page page, Predicate<Page> step) {

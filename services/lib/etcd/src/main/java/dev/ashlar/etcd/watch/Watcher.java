@@ -1,11 +1,13 @@
 package dev.ashlar.etcd.watch;
 
 import java.util.BitSet;
+import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
 
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.etcd.feed.Page;
+import dev.ashlar.etcd.feed.WatchIndex;
 import dev.ashlar.etcd.proto.Event;
 import dev.ashlar.etcd.proto.WatchCreateRequest;
 import dev.ashlar.etcd.proto.WatchCreateRequest.FilterType;
@@ -29,8 +31,10 @@ final class Watcher {
     private long id;
     /** Newest revision when the watch began. */
     private long begun;
-    /** Lowest revision whose events were not sent yet. */
+    /** Lowest revision whose events were not sent yet. While the watch sleeps, {@link #entry} has that. */
     private long next;
+    /** Null until the watch begins. */
+    private WatchIndex.Entry entry;
     /** Whether anything was sent since the last look; the response to the request is the first. */
     private boolean active = true;
 
@@ -66,8 +70,32 @@ final class Watcher {
         next = request.getStartRevision() == 0 ? revision + 1 : request.getStartRevision();
     }
 
+    /** Enters an index, awake, and leaves the one before. {@code woken} runs each time the watch wakes. */
+    void enter(WatchIndex.Member index, long newest, Consumer<Watcher> woken) {
+        if (entry != null) {
+            entry.wake();
+            entry.remove();
+        }
+        entry = index.add(range, newest, from -> {
+            next = from;
+            woken.accept(this);
+        });
+    }
+
+    /** Leaves the reading to the index, unless the watch is behind it. Returns whether the watch sleeps. */
+    boolean sleep() {
+        return entry.sleep(next);
+    }
+
+    void wake() {
+        entry.wake();
+    }
+
     void close() {
         isClosed = true;
+        if (entry != null) {
+            entry.remove();
+        }
         memory.close();
     }
 
@@ -80,7 +108,7 @@ final class Watcher {
     }
 
     long next() {
-        return next;
+        return entry.isAsleep() ? entry.next() : next;
     }
 
     long begun() {

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -60,6 +61,7 @@ final class MemoryBackend implements Backend {
     private volatile long bytesWhenDefragmented = -1;
     private final AtomicInteger asked = new AtomicInteger();
     private volatile Future<Void> answersWaitFor = Future.succeededFuture();
+    private volatile Function<ChangeQuery, Future<Changes>> reader = this::read;
     private volatile boolean isTokenRemoved;
     private volatile long quotaBytes;
     private volatile boolean hasMajority = true;
@@ -76,7 +78,7 @@ final class MemoryBackend implements Backend {
 
     MemoryBackend(Budget budget) throws IOException {
         load = EtcdLoad.ofStore(budget).ofKeyspace(0);
-        pages = new ChangePages(load, this::read);
+        pages = new ChangePages(load, query -> reader.apply(query), this::revision, this::listen);
         keyspace = MvccKeyspace.open(table, 0);
     }
 
@@ -264,10 +266,27 @@ final class MemoryBackend implements Backend {
             if (failsNextRead.getAndSet(false)) {
                 throw EtcdError.NO_LEADER.exception();
             }
-            synchronized (keyspace) {
-                return keyspace.changes(query);
-            }
+            return changes(query);
         });
+    }
+
+    Changes changes(ChangeQuery query) {
+        synchronized (keyspace) {
+            try {
+                return keyspace.changes(query);
+            } catch (IOException impossible) {
+                throw new UncheckedIOException(impossible);
+            }
+        }
+    }
+
+    /** Replaces the source from which watches read their pages. */
+    void readBy(Function<ChangeQuery, Future<Changes>> source) {
+        reader = source;
+    }
+
+    int listeners() {
+        return listeners.size();
     }
 
     @Override
@@ -314,8 +333,7 @@ final class MemoryBackend implements Backend {
         readsWaitFor.complete(null);
     }
 
-    @Override
-    public Runnable listen(Runnable task) {
+    private Runnable listen(Runnable task) {
         listeners.add(task);
         return () -> listeners.remove(task);
     }

@@ -107,7 +107,8 @@ public final class EtcdBackend implements Backend {
         this.leader = leader;
         this.local = local;
         this.feed = feed;
-        this.pages = new ChangePages(load, query -> feed.read(number, query));
+        this.pages = new ChangePages(
+                load, query -> feed.read(number, query), this::revision, task -> local.listen(number, task));
         this.snapshots = snapshots;
         this.store = store;
         this.permissions = permissions;
@@ -340,11 +341,6 @@ public final class EtcdBackend implements Backend {
 
     private Future<Void> applied(StatusResponse position) {
         return local.replica().isPresent() ? local.applied(position.getRaftAppliedIndex()) : Future.succeededFuture();
-    }
-
-    @Override
-    public Runnable listen(Runnable task) {
-        return local.listen(number, task);
     }
 
     @Override

@@ -35,6 +35,7 @@ import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.watch.Feed;
 import dev.ashlar.store.watch.Filter;
 import dev.ashlar.store.watch.KeyspaceWatches;
+import dev.ashlar.store.watch.SharedTimers;
 import dev.ashlar.store.watch.Sink;
 
 /**
@@ -68,6 +69,7 @@ public class WatchRoute {
 
     private static final String EVENT_STREAM = "text/event-stream";
 
+    private final SharedTimers<Watch> rechecks = new SharedTimers<>(RECHECK_MS, due -> due.forEach(Watch::recheck));
     private final Vertx vertx;
     private final KeyScopes scopes;
     private final Feed feed;
@@ -156,7 +158,9 @@ public class WatchRoute {
         private final KeyScope scope;
         private final Context context;
         private Runnable unsubscribe = () -> {};
-        private long timer;
+        /** Ends the wait for the opening, or later the checks of the token. */
+        private Runnable stopTimer = () -> {};
+
         private boolean open;
 
         Watch(HttpServerRequest request, KeyScope scope, Context context) {
@@ -179,7 +183,7 @@ public class WatchRoute {
                             context);
             response.closeHandler(gone -> close());
             response.exceptionHandler(broken -> close());
-            timer = vertx.setTimer(Limits.WRITE_TIMEOUT_MS, late -> {
+            long timer = vertx.setTimer(Limits.WRITE_TIMEOUT_MS, late -> {
                 if (!open) {
                     close();
                     calls.fail(
@@ -190,16 +194,17 @@ public class WatchRoute {
                                     1_000));
                 }
             });
+            stopTimer = () -> vertx.cancelTimer(timer);
         }
 
         @Override
         public void open(String cursor) {
             open = true;
-            vertx.cancelTimer(timer);
+            stopTimer.run();
             response.setChunked(true);
             begin(response);
             response.write(SseText.open(cursor));
-            timer = vertx.setPeriodic(RECHECK_MS, again -> recheck());
+            stopTimer = rechecks.add(context, WatchRoute.class, this);
         }
 
         private void recheck() {
@@ -222,7 +227,7 @@ public class WatchRoute {
 
         @Override
         public void compacted(String detail) {
-            vertx.cancelTimer(timer);
+            stopTimer.run();
             if (open) {
                 last(SseText.resync(ErrorCode.COMPACTED, detail), LAST_EVENT_MS);
             } else {
@@ -232,7 +237,7 @@ public class WatchRoute {
 
         @Override
         public void tooSlow(String detail) {
-            vertx.cancelTimer(timer);
+            stopTimer.run();
             last(SseText.resync(ErrorCode.TOO_MANY_REQUESTS, detail), SLOW_CLIENT_LAST_EVENT_MS);
         }
 
@@ -243,7 +248,7 @@ public class WatchRoute {
 
         @Override
         public void end(String why) {
-            vertx.cancelTimer(timer);
+            stopTimer.run();
             if (open) {
                 last(SseText.comment(why), LAST_EVENT_MS);
             } else {
@@ -252,7 +257,7 @@ public class WatchRoute {
         }
 
         private void close() {
-            vertx.cancelTimer(timer);
+            stopTimer.run();
             unsubscribe.run();
         }
     }
