@@ -1,10 +1,8 @@
 package dev.ashlar.cli;
 
-import java.io.BufferedOutputStream;
 import java.io.Console;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 import dev.ashlar.common.error.MessageStream;
@@ -51,11 +49,6 @@ public record Terminal(InputStream in, PrintStream out, PrintStream err, Map<Str
         if (out.checkError()) {
             throw new CliException(ExitCode.OK, "");
         }
-    }
-
-    /** Returns a new buffer in front of standard output, for many lines. The caller flushes it. */
-    public PrintStream buffered() {
-        return new PrintStream(new BufferedOutputStream(out, 1 << 16), false, StandardCharsets.UTF_8);
     }
 
     /** Returns an environment variable, or {@code otherwise} if it is unset or blank. */

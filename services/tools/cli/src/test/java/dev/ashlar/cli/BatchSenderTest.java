@@ -4,7 +4,6 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -42,7 +41,7 @@ class BatchSenderTest {
     }
 
     private static BulkItem item(String key) {
-        return new BulkItem("line 1", key, Map.of("op", "delete", "key", key));
+        return BulkItem.deletion("line 1", key);
     }
 
     private static String results(int... statuses) {
@@ -68,7 +67,7 @@ class BatchSenderTest {
         for (int i = 0; i < 3; i++) {
             sender.send(TWO);
         }
-        sender.send(List.of(item("a"), new BulkItem("line 2", "b", Map.of("idempotency_key", "mine"))));
+        sender.send(List.of(item("a"), item("b").with("idempotency_key", "mine")));
 
         assertThat(store.asked)
                 .extracting(asked -> asked.header(KEY) != null)

@@ -1,5 +1,7 @@
 package dev.ashlar.cli;
 
+import java.util.stream.IntStream;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +25,33 @@ class ManyKeysTest {
 
         assertThat(ran.out()).isEqualTo("app/a\napp/db/\napp/e\napp/f/\napp/g\n");
         assertThat(store.asked.getLast().uri())
-                .isEqualTo("/v1/kv?prefix=app%2F&keys_only=true&limit=200&cursor=c1&from=app%2Fdb0");
+                .isEqualTo("/v1/kv?prefix=app%2F&keys_only=true&limit=400&cursor=c1&from=app%2Fdb0");
+    }
+
+    @Test
+    void pagesOfOneLevelGrowWithTheirNames() {
+        String[] flat = IntStream.range(100, 200).mapToObj(i -> "a" + i).toArray(String[]::new);
+        store.answers(200, page("c1", flat))
+                .answers(200, page("c2", "b/1", "b/2"))
+                .answers(200, page("c3", "c", "d"));
+
+        Ran ran = Ran.ashlar("ls", "--folders", "--limit", "102", "-e", store.url());
+
+        assertThat(ran.out()).hasLineCount(102).endsWith("a199\nb/\nc\n");
+        assertThat(store.asked)
+                .extracting(asked -> asked.uri().replaceAll(".*limit=(\\d+).*", "$1"))
+                .containsExactly("200", "10000", "200");
+    }
+
+    @Test
+    void aKeyIsPrintedAsTheStoreListsIt() {
+        String leased =
+                "{\"key\":\"a\",\"value\":\"\",\"revision\":7,\"content_type\":\"a/b\",\"lease_expires_in_ms\":0}";
+        String expiring = leased.replace("lease_", "");
+        String unknownField = expiring.replace("{", "{\"new\":{\"key\":[1]},");
+        store.answers(200, "{\"new\":[{}],\"items\":[" + leased + "," + unknownField + "],\"cursor\":null}");
+
+        assertThat(Ran.ashlar("ls", "-o", "json", "-e", store.url()).out()).isEqualTo(leased + "\n" + expiring + "\n");
     }
 
     @Test

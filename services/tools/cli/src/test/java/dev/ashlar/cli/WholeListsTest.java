@@ -1,5 +1,6 @@
 package dev.ashlar.cli;
 
+import java.util.Base64;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -60,6 +61,35 @@ class WholeListsTest {
         assertThat(ashlar("a=1", line).exit()).isZero();
         assertThat(ashlar("a=1\nlarge=2", line).exit()).isEqualTo(3);
         assertThat(ashlar("a=1\nlarge=2", line).exit()).isEqualTo(1);
+    }
+
+    @Test
+    void anExportThatSucceedsCanBeImported() {
+        String largest = A.replace("MQ==", Base64.getEncoder().encodeToString(new byte[1 << 20]));
+        String tooLarge = A.replace("app/a", "app/b")
+                .replace("MQ==", Base64.getEncoder().encodeToString(new byte[(1 << 20) + 1]));
+        String page = "{\"items\":[" + largest + "," + tooLarge + "],\"cursor\":null,\"snapshot\":true}";
+        store.answers(200, page).answers(200, page);
+
+        Ran failed = ashlar("", "export");
+        Ran skipped = ashlar("", "export --skip");
+
+        assertThat(failed.exit()).isEqualTo(3);
+        assertThat(failed.err()).contains("app/b has 1048577 bytes", "--skip");
+        assertThat(ashlar(failed.out(), "import - --check").exit()).isEqualTo(3);
+        assertThat(skipped.err()).isEqualTo("exported 1 key; left out 1 value above 1 MiB\n");
+        assertThat(ashlar(skipped.out(), "import - --check").exit()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "{}", "[]", "{\"items\":[1]}", "{\"items\":[" + A, "{\"items\":[]", "{\"items\":[]}{}"})
+    void aResponseThatIsNoPageEndsNoExport(String body) {
+        store.answers(200, body);
+
+        Ran ran = ashlar("", "export");
+
+        assertThat(ran.err()).contains("did not respond like an Ashlar server");
+        assertThat(ran.out()).isEmpty();
     }
 
     @Test

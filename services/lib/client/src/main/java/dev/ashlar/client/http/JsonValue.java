@@ -57,18 +57,25 @@ public final class JsonValue implements Iterable<JsonValue> {
      */
     public static JsonValue parse(byte[] json) throws IOException {
         // Given bytes, Jackson would guess the encoding, and accept some sequences that are not UTF-8.
-        try (JsonParser parser = PARSERS.createParser(StandardCharsets.UTF_8
-                .newDecoder()
-                .decode(ByteBuffer.wrap(json))
-                .toString())) {
+        try {
+            return parse(StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(json))
+                    .toString());
+        } catch (CharacterCodingException notText) {
+            throw new IOException("it is not UTF-8");
+        }
+    }
+
+    /** As {@link #parse(byte[])}, for a decoded text. */
+    public static JsonValue parse(String json) throws IOException {
+        try (JsonParser parser = PARSERS.createParser(json)) {
             parser.nextToken();
             JsonValue value = read(parser, 0);
             if (parser.nextToken() != null) {
                 throw new IOException("it has more than one value");
             }
             return value;
-        } catch (CharacterCodingException notText) {
-            throw new IOException("it is not UTF-8");
         } catch (JsonParseException malformed) {
             // Jackson's message quotes the input, which may be a secret.
             throw new IOException(
@@ -127,7 +134,8 @@ public final class JsonValue implements Iterable<JsonValue> {
         }
     }
 
-    static AshlarException notUnderstood(Answer answer) {
+    /** The error for a response whose body is not what an Ashlar server sends. */
+    public static AshlarException notUnderstood(Answer answer) {
         String start = new String(answer.body(), 0, Math.min(80, answer.body().length), StandardCharsets.UTF_8);
         return new AshlarException(
                 "not_understood",
@@ -267,9 +275,17 @@ public final class JsonValue implements Iterable<JsonValue> {
         }
     }
 
+    private static boolean needsEscape(char c) {
+        return c == '"' || c == '\\' || ControlCharacters.contains(c);
+    }
+
     private static void quote(StringBuilder json, String text) {
-        json.append('"');
-        for (int i = 0; i < text.length(); i++) {
+        int plain = 0;
+        while (plain < text.length() && !needsEscape(text.charAt(plain))) {
+            plain++;
+        }
+        json.append('"').append(text.substring(0, plain));
+        for (int i = plain; i < text.length(); i++) {
             char c = text.charAt(i);
             switch (c) {
                 case '"' -> json.append("\\\"");

@@ -8,6 +8,9 @@ public final class ControlCharacters {
     private ControlCharacters() {}
 
     public static boolean contains(char c) {
+        if (c >= ' ' && c <= '~') {
+            return false;
+        }
         return Character.isISOControl(c)
                 || c == 0x061c
                 || c == 0x200e

@@ -28,8 +28,15 @@ public final class MessageStream extends PrintStream {
 
     /** The text with each control character as its escape in JSON. Escaping twice changes nothing more. */
     public static String escaped(String text) {
-        StringBuilder clean = new StringBuilder(text.length());
-        for (int i = 0; i < text.length(); i++) {
+        int plain = 0;
+        while (plain < text.length() && !ControlCharacters.contains(text.charAt(plain))) {
+            plain++;
+        }
+        if (plain == text.length()) {
+            return text;
+        }
+        StringBuilder clean = new StringBuilder(text.length()).append(text, 0, plain);
+        for (int i = plain; i < text.length(); i++) {
             char c = text.charAt(i);
             switch (c) {
                 case '\n' -> clean.append("\\n");

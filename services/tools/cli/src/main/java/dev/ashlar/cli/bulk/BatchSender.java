@@ -2,7 +2,6 @@ package dev.ashlar.cli.bulk;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,7 +10,6 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.error.UnknownOutcomeException;
@@ -83,8 +81,8 @@ public final class BatchSender {
         List<Refused> refused = new ArrayList<>();
         long endNanos = System.nanoTime() + timeoutMs * 1_000_000;
         RetryAge age = ages.get();
-        boolean hasOneKey =
-                takesBatchKeys && items.stream().noneMatch(item -> item.fields().containsKey(ITEM_KEY));
+        boolean hasOneKey = takesBatchKeys
+                && items.stream().noneMatch(item -> item.options().containsKey(ITEM_KEY));
         List<BulkItem> left =
                 hasOneKey ? items : items.stream().map(this::withIdempotencyKey).toList();
         Request request = request(left, hasOneKey);
@@ -124,9 +122,7 @@ public final class BatchSender {
 
     /** Gives an item its idempotency key, unless the input has one. The key is a number, as items can share a line. */
     private BulkItem withIdempotencyKey(BulkItem item) {
-        Map<String, Object> fields = new LinkedHashMap<>(item.fields());
-        fields.putIfAbsent(ITEM_KEY, nextKey());
-        return new BulkItem(item.place(), item.key(), fields);
+        return item.options().containsKey(ITEM_KEY) ? item : item.with(ITEM_KEY, nextKey());
     }
 
     /**
@@ -170,7 +166,6 @@ public final class BatchSender {
                     200,
                     "the store returned results for " + results.size() + " of " + items.size() + " items of a batch.");
         }
-        Set<String> open = left.stream().map(BulkItem::key).collect(Collectors.toSet());
         int at = 0;
         for (JsonValue result : results) {
             BulkItem item = items.get(at++);
@@ -179,7 +174,9 @@ public final class BatchSender {
                 age.outcomeIsUnknown();
             }
             // Deleting a missing key (404) counts as success.
-            if (status >= 300 && status != 404 && open.contains(item.key())) {
+            if (status >= 300
+                    && status != 404
+                    && left.stream().anyMatch(open -> open.key().equals(item.key()))) {
                 Refused one = new Refused(
                         item,
                         result.path("code").asText(),

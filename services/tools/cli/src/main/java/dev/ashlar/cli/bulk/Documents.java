@@ -1,10 +1,8 @@
 package dev.ashlar.cli.bulk;
 
-import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PushbackReader;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 
@@ -29,13 +27,10 @@ final class Documents {
 
     private static final int DOCUMENT_BYTES_MAX = 16 << 20;
     private static final int PEEK_CHARS = 4096;
-    /** More than Jackson reads ahead. */
-    private static final int PUSHBACK_CHARS = 1 << 16;
 
     private static final String BLANKS_AND_COMMENTS = "(?:\\s++|//[^\\r\\n]*+|/\\*.*?\\*/)*+";
 
-    private final PushbackReader in;
-    private final char[] block = new char[512];
+    private final LineReader in;
     private final Form form;
     /** The parser of the whole input; null for JSON Lines, where an invalid line does not end the reading. */
     private final JsonParser parser;
@@ -53,12 +48,11 @@ final class Documents {
     private boolean hasForeignFields;
 
     Documents(InputStream bytes) throws IOException {
-        BufferedReader text = new BufferedReader(new UnicodeReader(bytes));
-        char[] start = new char[PEEK_CHARS];
-        int length = IOUtils.read(text, start);
-        this.in = new PushbackReader(text, PUSHBACK_CHARS);
-        in.unread(start, 0, length);
-        this.form = formOf(new String(start, 0, length));
+        this.in = new LineReader(new UnicodeReader(bytes));
+        char[] peeked = new char[PEEK_CHARS];
+        String start = new String(peeked, 0, IOUtils.read(in, peeked));
+        in.unread(start);
+        this.form = formOf(start);
         this.parser = form == Form.LINES ? null : JsonTree.JSON.createParser(in);
     }
 
@@ -89,7 +83,7 @@ final class Documents {
     }
 
     /** Returns the next JSON document, or null at the end of the input. Throws if a JSON array is truncated. */
-    byte[] next() throws IOException {
+    String next() throws IOException {
         if (ended) {
             return null;
         }
@@ -104,7 +98,7 @@ final class Documents {
     }
 
     /** Reads the next item of a JSON array, or of etcdctl's array {@code kvs}. Returns null after the last one. */
-    private byte[] item() throws IOException {
+    private String item() throws IOException {
         boolean inArray = true;
         if (number == 0) {
             parser.nextToken();
@@ -131,7 +125,7 @@ final class Documents {
     }
 
     /** Returns the value that begins at the parser's token, without its comments and trailing commas. */
-    private byte[] copy(JsonParser from) throws IOException {
+    private String copy(JsonParser from) throws IOException {
         ByteArrayOutputStream item = new ByteArrayOutputStream();
         try (JsonGenerator copy = JsonTree.JSON.createGenerator(item)) {
             copy.copyCurrentEventExact(from);
@@ -141,7 +135,7 @@ final class Documents {
                 copy.copyCurrentEventExact(from);
             }
         }
-        return item.toByteArray();
+        return item.toString(StandardCharsets.UTF_8);
     }
 
     /**
@@ -174,53 +168,32 @@ final class Documents {
      * Reads the next record of JSON Lines input: a non-blank line, or a JSON object that is pretty-printed over several
      * lines. Returns null at the end of the input.
      */
-    private byte[] line() throws IOException {
+    private String line() throws IOException {
         while (!ended) {
-            StringBuilder line = new StringBuilder();
             number = ++linesRead;
-            int c = readLine(line);
-            int following = c == '\r' ? in.read() : -1;
-            if (following >= 0 && following != '\n') {
-                in.unread(following);
-            }
-            ended = c < 0;
-            String text = line.toString();
+            String text = in.line(DOCUMENT_BYTES_MAX);
+            checkSize(text.length());
+            ended = in.endedWithinLine();
             if (text.strip().equals("{")) {
                 return prettyPrinted();
             }
             if (!text.isBlank()) {
-                return text.getBytes(StandardCharsets.UTF_8);
+                return text;
             }
         }
         return null;
     }
 
-    /** Appends the rest of a line, and returns the character that ends it; -1 at the end of the input. */
-    private int readLine(StringBuilder line) throws IOException {
-        for (int length = in.read(block); length >= 0; length = in.read(block)) {
-            int end = 0;
-            while (end < length && block[end] != '\n' && block[end] != '\r') {
-                end++;
-            }
-            checkSize(line.append(block, 0, end).length());
-            if (end < length) {
-                in.unread(block, end + 1, length - end - 1);
-                return block[end];
-            }
-        }
-        return -1;
-    }
-
     /** Reads the rest of an object whose first line has only its opening brace. */
-    private byte[] prettyPrinted() throws IOException {
-        in.unread('{');
+    private String prettyPrinted() throws IOException {
+        in.unread("{");
         try (JsonParser object = JsonTree.JSON.createParser(in).disable(JsonParser.Feature.AUTO_CLOSE_SOURCE)) {
             object.nextToken();
-            byte[] document = copy(object);
+            String document = copy(object);
             linesRead += object.currentLocation().getLineNr() - 1;
             StringWriter readAhead = new StringWriter();
             object.releaseBuffered(readAhead);
-            in.unread(readAhead.toString().toCharArray());
+            in.unread(readAhead.toString());
             return document;
         } catch (JsonProcessingException invalid) {
             throw endsEarly(invalid)

@@ -2,7 +2,6 @@ package dev.ashlar.cli.bulk;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,9 +57,10 @@ public final class Items {
         put(place, key, text, Map.of());
     }
 
-    void put(String place, String key, String text, Map<String, Object> fields) throws InterruptedException {
-        if (StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-            put(place, key, text.getBytes(StandardCharsets.UTF_8), fields);
+    void put(String place, String key, String text, Map<String, Object> options) throws InterruptedException {
+        byte[] value = text.getBytes(StandardCharsets.UTF_8);
+        if (isEncoded(text, value)) {
+            put(place, key, value, options);
         } else {
             reject(place, key, "the text has an unpaired surrogate");
         }
@@ -70,33 +70,29 @@ public final class Items {
      * Validates one key and value of an import. A valid item goes to the {@link ImportSource.Sink}, and an invalid one
      * is recorded as an error.
      *
-     * @param fields additional JSON fields for {@code POST /v1/batch}; a field {@code op} overrides the default
-     *     operation, {@code put}
+     * @param value null for a delete
+     * @param options see {@link BulkItem}
      */
-    void put(String place, String key, byte[] value, Map<String, Object> fields) throws InterruptedException {
-        String whole = prefix + key;
-        int bytes = whole.getBytes(StandardCharsets.UTF_8).length;
+    void put(String place, String key, byte[] value, Map<String, Object> options) throws InterruptedException {
+        String whole = prefix.concat(key);
+        byte[] name = whole.getBytes(StandardCharsets.UTF_8);
         if (key.isEmpty()) {
             reject(place, key, "the key is empty");
-        } else if (bytes > Limits.KEY_BYTES_MAX) {
-            reject(place, key, "a key has 1 to " + Limits.KEY_BYTES_MAX + " bytes, this one " + bytes);
-        } else if (!StandardCharsets.UTF_8.newEncoder().canEncode(whole)) {
+        } else if (name.length > Limits.KEY_BYTES_MAX) {
+            reject(place, key, "a key has 1 to " + Limits.KEY_BYTES_MAX + " bytes, this one " + name.length);
+        } else if (!isEncoded(whole, name)) {
             reject(place, key, "the key has an unpaired surrogate");
-        } else if (value.length > Limits.VALUE_BYTES_MAX) {
+        } else if (value != null && value.length > Limits.VALUE_BYTES_MAX) {
             rejectSize(place, key, value.length);
         } else {
-            Map<String, Object> all = new LinkedHashMap<>();
-            all.put("op", "put");
-            all.putAll(fields);
-            all.put("key", whole);
-            BulkItem item = new BulkItem(place, whole, all);
-            if (!item.deletes() || value.length > 0) {
-                // Send text values as base64 too: JSON escaping could expand a large one beyond the request size limit.
-                all.put("value", Base64.getEncoder().encodeToString(value));
-            }
             valid++;
-            sink.accept(item);
+            sink.accept(new BulkItem(place, whole, value, options));
         }
+    }
+
+    /** Java encodes an unpaired surrogate as a question mark. Decoding finds that much faster than an encoder does. */
+    private static boolean isEncoded(String text, byte[] utf8) {
+        return new String(utf8, StandardCharsets.UTF_8).equals(text);
     }
 
     void rejectSize(String place, String key, long bytes) {

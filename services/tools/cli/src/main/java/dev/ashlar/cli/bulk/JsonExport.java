@@ -25,8 +25,8 @@ import dev.ashlar.common.query.StrictBase64;
 final class JsonExport {
     private static final String PLAIN_TEXT = "Write plain text as `text`: {\"key\":\"a\",\"text\":\"b\"}";
 
-    private static final Set<String> FIELDS =
-            Set.of("op", "key", "value", "text", "content_type", "ttl", "revision", "absent", "idempotency_key");
+    private static final Set<String> OPTIONS = Set.of("content_type", "ttl", "revision", "absent", "idempotency_key");
+    private static final List<String> STRINGS = List.of("key", "text", "value", "content_type", "idempotency_key");
 
     private static final Pattern CONTENT_TYPE = Pattern.compile("[ -~]{1," + Limits.CONTENT_TYPE_BYTES_MAX + "}");
 
@@ -41,6 +41,8 @@ final class JsonExport {
      * {@code --keys-only}, and importing it would write empty values.
      */
     private boolean hasValues;
+    /** The last content type that was found valid, which the next item most likely has too. Null at first. */
+    private String validContentType;
 
     private JsonExport(Documents documents, Items items) {
         this.documents = documents;
@@ -55,7 +57,7 @@ final class JsonExport {
     static boolean read(InputStream in, Items items, boolean allowsKeysOnly) throws IOException, InterruptedException {
         Documents documents = new Documents(in);
         JsonExport export = new JsonExport(documents, items);
-        for (byte[] document = documents.next(); document != null; document = documents.next()) {
+        for (String document = documents.next(); document != null; document = documents.next()) {
             export.item(document);
         }
         export.frame.checkEnded();
@@ -69,12 +71,12 @@ final class JsonExport {
         return documents.form() != Documents.Form.LINES || export.frame.hasEnded();
     }
 
-    private void item(byte[] document) throws IOException, InterruptedException {
+    private void item(String document) throws IOException, InterruptedException {
         JsonValue item;
         try {
             item = JsonValue.parse(document);
         } catch (IOException notJson) {
-            recognized |= new String(document, StandardCharsets.ISO_8859_1).matches("(?s)\\s*\\{\\s*\"(op|key)\".*");
+            recognized |= document.matches("(?s)\\s*\\{\\s*\"(op|key)\".*");
             if (recognized && documents.endedWithinLine()) {
                 throw new IOException(documents.place() + ", the last one, is not JSON (" + notJson.getMessage()
                         + "): the export may have been cut short");
@@ -157,48 +159,64 @@ final class JsonExport {
     private void own(JsonValue item) throws InterruptedException {
         hasValues = true;
         String key = item.path("key").asText();
-        String problem = problem(item);
+        Map<String, Object> options = options(item);
+        String problem = problem(item, options);
         if (problem != null) {
             reject(key, problem);
             return;
         }
-        Map<String, Object> fields = new LinkedHashMap<>(item.fields());
-        fields.keySet().removeAll(Set.of("text", "value"));
-        // The store accepts neither null nor `"absent": false`, which tools write for a field that is not set.
-        fields.keySet().removeIf(field -> !isSet(item, field));
-        if (item.path("text").isText()) {
-            items.put(documents.place(), key, item.path("text").asText(), fields);
-            return;
-        }
-        if (!isSet(item, "op")) {
+        JsonValue op = item.path("op");
+        JsonValue text = item.path("text");
+        if (op.asText().equals("delete")) {
+            items.put(documents.place(), key, (byte[]) null, options);
+        } else if (text.isText()) {
+            items.put(documents.place(), key, text.asText(), options);
+        } else if (!isSet(op)) {
             // Plain text such as "test" can be valid base64 by accident. Exports have "op"; handwritten lines lack it.
             reject(key, "`value` is base64, and needs \"op\":\"put\". " + PLAIN_TEXT);
-            return;
-        }
-        byte[] value = base64(key, "value", item.path("value"));
-        if (value != null) {
-            items.put(documents.place(), key, value, fields);
+        } else {
+            byte[] value = base64(key, "value", item.path("value"));
+            if (value != null) {
+                items.put(documents.place(), key, value, options);
+            }
         }
     }
 
+    /** The optional fields that an item sets, and all fields that are not known. */
+    private static Map<String, Object> options(JsonValue item) {
+        Map<String, Object> options = new LinkedHashMap<>(4);
+        item.fields().forEach((field, value) -> {
+            // The store accepts neither null nor `"absent": false`, which tools write for a field that is not set.
+            boolean isOption =
+                    switch (field) {
+                        case "op", "key", "text", "value" -> false;
+                        case "absent" -> isSet(value) && !value.toString().equals("false");
+                        default -> isSet(value) || !OPTIONS.contains(field);
+                    };
+            if (isOption) {
+                options.put(field, value);
+            }
+        });
+        return options;
+    }
+
     /** Validates one key's JSON object from {@code ashlar export}. Returns the error message, or null if valid. */
-    private static String problem(JsonValue item) {
+    private String problem(JsonValue item, Map<String, Object> options) {
         if (!item.isObject()) {
             return "not an object such as {\"key\":\"a\",\"text\":\"b\"}";
         }
-        for (String field : item.fields().keySet()) {
-            if (!FIELDS.contains(field)) {
+        for (String field : options.keySet()) {
+            if (!OPTIONS.contains(field)) {
                 return "the field '" + ValuePreview.printable(field) + "' is not known";
             }
         }
-        for (String field : new String[] {"key", "text", "value", "content_type", "idempotency_key"}) {
-            if (item.has(field)
-                    && !item.path(field).isText()
-                    && !item.path(field).isNull()) {
+        for (String field : STRINGS) {
+            JsonValue value = item.path(field);
+            if (isSet(value) && !value.isText()) {
                 return "`" + field + "` must be a JSON string: put it in double quotes";
             }
         }
-        if (isSet(item, "ttl")) {
+        if (options.containsKey("ttl")) {
             try {
                 Durations.parseMs("`ttl`", item.path("ttl").asText(), Limits.TTL_MS_MIN, Limits.TTL_MS_MAX);
             } catch (ApiException invalid) {
@@ -209,42 +227,46 @@ final class JsonExport {
         if (!op.equals("put") && !op.equals("delete")) {
             return "`op` must be put or delete";
         }
-        boolean oneValue = item.path("text").isText() != item.path("value").isText();
-        if (!item.path("key").isText() || (!oneValue && op.equals("put"))) {
+        JsonValue text = item.path("text");
+        JsonValue value = item.path("value");
+        if (!item.path("key").isText() || (text.isText() == value.isText() && op.equals("put"))) {
             return "it needs `key`, and either `text` or `value` (base64)";
         }
-        boolean hasValue = !item.path("text").asText().isEmpty()
-                || !item.path("value").asText().isEmpty();
-        if (op.equals("delete") && (hasValue || isSet(item, "ttl") || isSet(item, "content_type"))) {
+        boolean hasValue = !text.asText().isEmpty() || !value.asText().isEmpty();
+        if (op.equals("delete") && (hasValue || options.containsKey("ttl") || options.containsKey("content_type"))) {
             return "a delete takes no value, `ttl` or `content_type`";
         }
-        return optionProblem(item);
+        return optionProblem(item, options);
     }
 
     /** Validates the optional fields as the store does, which would refuse the item only midway through the import. */
-    private static String optionProblem(JsonValue item) {
-        if (isSet(item, "content_type")
-                && !CONTENT_TYPE.matcher(item.path("content_type").asText()).matches()) {
-            return "`content_type` must have 1 to " + Limits.CONTENT_TYPE_BYTES_MAX + " printable ASCII characters";
+    private String optionProblem(JsonValue item, Map<String, Object> options) {
+        if (options.get("content_type") instanceof JsonValue type
+                && !type.asText().equals(validContentType)) {
+            if (!CONTENT_TYPE.matcher(type.asText()).matches()) {
+                return "`content_type` must have 1 to " + Limits.CONTENT_TYPE_BYTES_MAX + " printable ASCII characters";
+            }
+            validContentType = type.asText();
         }
-        int idBytes = item.path("idempotency_key").asText().getBytes(StandardCharsets.UTF_8).length;
-        if (isSet(item, "idempotency_key") && (idBytes == 0 || idBytes > Limits.IDEMPOTENCY_KEY_BYTES_MAX)) {
-            return "`idempotency_key` must have 1 to " + Limits.IDEMPOTENCY_KEY_BYTES_MAX + " bytes";
+        if (options.get("idempotency_key") instanceof JsonValue id) {
+            int idBytes = id.asText().getBytes(StandardCharsets.UTF_8).length;
+            if (idBytes == 0 || idBytes > Limits.IDEMPOTENCY_KEY_BYTES_MAX) {
+                return "`idempotency_key` must have 1 to " + Limits.IDEMPOTENCY_KEY_BYTES_MAX + " bytes";
+            }
         }
-        if (isSet(item, "revision") && item.path("revision").asLong() < 1) {
+        boolean hasRevision = options.containsKey("revision");
+        boolean hasAbsent = options.containsKey("absent");
+        if (hasRevision && item.path("revision").asLong() < 1) {
             return "`revision` must be a whole number from 1, without quotes";
         }
-        if (isSet(item, "absent") && !item.path("absent").asBoolean()) {
+        if (hasAbsent && !item.path("absent").asBoolean()) {
             return "`absent` must be true or false, without quotes";
         }
-        return isSet(item, "revision") && isSet(item, "absent") ? "`revision` and `absent` exclude each other" : null;
+        return hasRevision && hasAbsent ? "`revision` and `absent` exclude each other" : null;
     }
 
-    private static boolean isSet(JsonValue item, String field) {
-        JsonValue value = item.path(field);
-        return item.has(field)
-                && !value.isNull()
-                && !(field.equals("absent") && value.toString().equals("false"));
+    private static boolean isSet(JsonValue field) {
+        return !field.equals(JsonValue.NOTHING) && !field.isNull();
     }
 
     /**

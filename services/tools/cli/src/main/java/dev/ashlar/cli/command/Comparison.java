@@ -1,21 +1,19 @@
 package dev.ashlar.cli.command;
 
-import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Base64;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 
 import dev.ashlar.cli.bulk.BulkItem;
 import dev.ashlar.cli.output.ValuePreview;
 import dev.ashlar.client.http.ApiClient;
-import dev.ashlar.client.http.JsonValue;
 
 /**
  * Compares the keys of an import with the cluster, for {@code diff}, {@code import --dry-run} and {@code import
- * --prune}. Holds in memory the input's keys with a hash and preview of each value, and one page of the cluster's keys.
+ * --prune}. Holds in memory the input's keys with at most 128 bytes of each value, and one page of the cluster's keys.
  */
 final class Comparison {
     /** The result of comparing one key between the import file and the cluster. */
@@ -29,10 +27,22 @@ final class Comparison {
     }
 
     /**
-     * Summary of a value, used to compare an import file with the cluster: its SHA-256 hash, size and first characters.
-     * {@code contentType} is the type stored in the cluster or given in the file; empty if the file gives none.
+     * A value of the input or of the cluster.
+     *
+     * @param content the value itself, or the SHA-256 hash of one above {@code KEPT_BYTES_MAX}
+     * @param start the first characters of a hashed value; otherwise null
+     * @param contentType empty if the input gives none
      */
-    record Value(ByteBuffer hash, int bytes, Supplier<String> preview, String contentType, boolean expires) {}
+    @SuppressWarnings("ArrayRecordComponent") // Compared by hasContentOf.
+    record Value(byte[] content, int bytes, String start, String contentType, boolean expires) {
+        boolean hasContentOf(Value other) {
+            return bytes == other.bytes && Arrays.equals(content, other.content);
+        }
+
+        String preview() {
+            return start == null ? ValuePreview.of(content) : start;
+        }
+    }
 
     /** Receives each compared key with its values in the cluster and in the import file. A missing value is null. */
     interface Listener {
@@ -46,6 +56,8 @@ final class Comparison {
     /** The values of the import file, by key. Null stands for a key that the import deletes. */
     private final Map<String, Value> wanted = new LinkedHashMap<>();
 
+    private String lastContentType = "";
+
     /**
      * Adds one operation (put or delete) from the import file, to be compared with the cluster's keys. If a key occurs
      * twice, the last operation wins.
@@ -55,7 +67,10 @@ final class Comparison {
                 item.key(),
                 item.deletes()
                         ? null
-                        : kept(item.value(), item.contentType(), item.fields().containsKey("ttl")));
+                        : summary(
+                                item.value(),
+                                shared(item.contentType()),
+                                item.options().containsKey("ttl")));
     }
 
     /**
@@ -75,16 +90,13 @@ final class Comparison {
                 prefix.isEmpty() ? Map.of() : Map.of("prefix", prefix),
                 null,
                 scope == null ? new KeyPages.Allowed(true, allowed.noSnapshot()) : allowed);
-        for (JsonValue items = pages.next(); items.size() > 0; items = pages.next()) {
-            for (JsonValue item : items) {
-                String key = item.path("key").asText();
+        for (List<KeyPage.Key> keys = pages.next(); !keys.isEmpty(); keys = pages.next()) {
+            for (KeyPage.Key item : keys) {
+                String key = item.name();
                 boolean named = wanted.containsKey(key);
                 if (named || scope != null) {
                     Value input = wanted.remove(key);
-                    Value cluster = summary(
-                            Base64.getDecoder().decode(item.path("value").asText()),
-                            item.path("content_type").asText(),
-                            KeyPages.expiresInMs(item).isPresent());
+                    Value cluster = summary(item.value(), item.contentType(), item.expires());
                     listener.accept(named ? change(cluster, input) : Change.ONLY_IN_CLUSTER, key, cluster, input);
                 }
             }
@@ -105,7 +117,7 @@ final class Comparison {
             return Change.DELETE;
         }
         boolean sameType = input.contentType.isEmpty() || input.contentType.equals(cluster.contentType);
-        return sameType && input.hash.equals(cluster.hash) ? Change.SAME : Change.REPLACE;
+        return sameType && input.hasContentOf(cluster) ? Change.SAME : Change.REPLACE;
     }
 
     /** Returns the longest common prefix of the input's keys, which limits the range that is read from the cluster. */
@@ -122,24 +134,18 @@ final class Comparison {
         return halved ? common.substring(0, common.length() - 1) : common;
     }
 
-    /** Only a value that differs is shown, so its preview is made on demand. */
     private Value summary(byte[] value, String contentType, boolean expires) {
-        return new Value(
-                ByteBuffer.wrap(digest.digest(value)),
-                value.length,
-                () -> ValuePreview.of(value),
-                contentType,
-                expires);
+        return value.length <= KEPT_BYTES_MAX
+                ? new Value(value, value.length, null, contentType, expires)
+                : new Value(digest.digest(value), value.length, ValuePreview.of(value), contentType, expires);
     }
 
-    /** As {@link #summary}, for a value that waits in memory. A long one is kept only as its preview. */
-    private Value kept(byte[] value, String contentType, boolean expires) {
-        Value whole = summary(value, contentType, expires);
-        if (value.length <= KEPT_BYTES_MAX) {
-            return whole;
+    /** Returns one instance for a run of equal content types, since every key of the input stays in memory. */
+    private String shared(String contentType) {
+        if (!contentType.equals(lastContentType)) {
+            lastContentType = contentType;
         }
-        String preview = whole.preview().get();
-        return new Value(whole.hash(), value.length, () -> preview, contentType, expires);
+        return lastContentType;
     }
 
     private static MessageDigest sha256() {

@@ -138,8 +138,11 @@ public final class CompletionCommand implements Command {
             Map<String, String> query = Map.of("prefix", word, "keys_only", "true");
             Folders folders =
                     new Folders(new KeyPages(root.stores(), query, null, new KeyPages.Allowed(true, true)), word);
-            for (String name = folders.next(); name != null && names.size() < NAMES_MAX; name = folders.next()) {
-                names.add(name);
+            for (List<String> page = folders.next(); !page.isEmpty(); page = folders.next()) {
+                page.stream().limit(NAMES_MAX - names.size()).forEach(names::add);
+                if (names.size() == NAMES_MAX) {
+                    break;
+                }
             }
             return names;
         }

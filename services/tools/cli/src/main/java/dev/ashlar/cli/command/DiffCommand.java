@@ -89,7 +89,7 @@ public final class DiffCommand implements Command {
                             JsonValue.object("key", key, "change", change.name().toLowerCase(Locale.ROOT))));
             return;
         }
-        boolean typeOnly = change == Change.REPLACE && cluster.hash().equals(input.hash());
+        boolean typeOnly = change == Change.REPLACE && cluster.hasContentOf(input);
         row("-", key, cluster, typeOnly);
         row("+", key, input, typeOnly);
         if (differences % ROWS_MAX == 0) {
@@ -103,9 +103,7 @@ public final class DiffCommand implements Command {
                     sign,
                     ValuePreview.printable(key),
                     Integer.toString(value.bytes()),
-                    typeOnly
-                            ? "(" + ValuePreview.printable(value.contentType()) + ")"
-                            : value.preview().get());
+                    typeOnly ? "(" + ValuePreview.printable(value.contentType()) + ")" : value.preview());
         }
     }
 }

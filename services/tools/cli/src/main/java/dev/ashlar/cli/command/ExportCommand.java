@@ -7,7 +7,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 import dev.ashlar.backup.file.Checkpoint;
@@ -22,6 +21,7 @@ import dev.ashlar.cli.FileTrouble;
 import dev.ashlar.cli.Session;
 import dev.ashlar.cli.bulk.ExportFrame;
 import dev.ashlar.cli.output.Counted;
+import dev.ashlar.cli.output.OutputLines;
 import dev.ashlar.cli.output.ValuePreview;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.Limits;
@@ -30,9 +30,8 @@ import dev.ashlar.common.syntax.Syntax;
 
 /** {@code ashlar export}: prints keys as JSON lines that a person can read and edit. */
 public final class ExportCommand implements Command {
-    private PrintStream out;
+    private OutputLines out;
     private long count;
-    private long largeValues;
 
     @Override
     public Syntax syntax() {
@@ -49,7 +48,9 @@ public final class ExportCommand implements Command {
                         "Read the keys from a backup, as `ashlar restore` names it; needs no cluster."
                                 + " A key with a lease gets the TTL of its lease.")
                 .flag("--exact", "With --from: only the key that is named PREFIX.")
-                .flag(KeyPages.SKIP, KeyPages.SKIP_HELP)
+                .flag(
+                        KeyPages.SKIP,
+                        "Leave out keys of etcd's API that an import cannot write: binary keys, and values above 1 MiB.")
                 .flag(KeyPages.NO_SNAPSHOT, KeyPages.NO_SNAPSHOT_HELP)
                 .flag(StoreProgram.NATIVE, StoreProgram.NATIVE_HELP)
                 .examples(
@@ -68,7 +69,7 @@ public final class ExportCommand implements Command {
     @Override
     public int run(Session root, Given given) throws InterruptedException {
         String prefix = given.text("PREFIX");
-        out = root.terminal().buffered();
+        out = new OutputLines(root.terminal().out());
         if (given.has("--from")) {
             return fromBackup(root, given, prefix == null ? "" : prefix);
         }
@@ -80,14 +81,20 @@ public final class ExportCommand implements Command {
         KeyPages pages = new KeyPages(
                 root.stores(), prefix == null ? Map.of() : Map.of("prefix", prefix), null, KeyPages.Allowed.by(given));
         int pagesRead = 0;
-        for (JsonValue items = pages.next(); items.size() > 0; items = pages.next()) {
-            for (JsonValue item : items) {
-                OptionalLong leftMs = KeyPages.expiresInMs(item);
-                print(
-                        item.path("key").asText(),
-                        Base64.getDecoder().decode(item.path("value").asText()),
-                        item.path("content_type").asText(null),
-                        leftMs.isPresent() ? Math.max(1, leftMs.getAsLong()) : 0);
+        long largeValues = 0;
+        for (List<KeyPage.Key> keys = pages.next(); !keys.isEmpty(); keys = pages.next()) {
+            for (KeyPage.Key key : keys) {
+                if (key.value().length <= Limits.VALUE_BYTES_MAX) {
+                    print(
+                            key.name(),
+                            key.value(),
+                            key.contentType().isEmpty() ? null : key.contentType(),
+                            key.expires() ? Math.max(1, key.expiresInMs()) : 0);
+                } else if (given.has(KeyPages.SKIP)) {
+                    largeValues++;
+                } else {
+                    throw tooLarge(key);
+                }
             }
             pagesRead++;
             out.flush();
@@ -99,13 +106,18 @@ public final class ExportCommand implements Command {
             err.println(
                     "warning: the export may have half a transaction: it is a snapshot only after `ashlar finalize`");
         }
-        if (largeValues > 0) {
-            err.println("warning: `ashlar import` refuses " + Counted.of(largeValues, "value")
-                    + " above 1 MiB, which only etcd's API can write");
-        }
         err.println("exported " + Counted.of(count, "key")
+                + (largeValues == 0 ? "" : "; left out " + Counted.of(largeValues, "value") + " above 1 MiB")
                 + (pages.hasOmitted() ? "; keys of etcd's API that a list cannot return were left out" : ""));
         return ExitCode.OK.number();
+    }
+
+    private static CliException tooLarge(KeyPage.Key key) {
+        return new CliException(
+                ExitCode.REFUSED,
+                "the export is incomplete, since the value of " + ValuePreview.printable(key.name()) + " has "
+                        + key.value().length + " bytes, and an import can write at most " + Limits.VALUE_BYTES_MAX
+                        + ". Nothing was changed. Add --skip to leave such keys out; `ashlar backup` saves them");
     }
 
     /** Exports keys from a backup. It is verified in full first, so that keys of a damaged backup are never printed. */
@@ -153,18 +165,17 @@ public final class ExportCommand implements Command {
 
     private void print(String key, byte[] value, String contentType, long ttlMs) {
         if (count++ == 0) {
-            out.println(ExportFrame.FIRST_LINE);
+            out.add(ExportFrame.FIRST_LINE);
         }
-        largeValues += value.length > Limits.VALUE_BYTES_MAX ? 1 : 0;
-        out.println(line(key, value, contentType, ttlMs));
+        out.add(line(key, value, contentType, ttlMs));
     }
 
     /** Prints the last line. An export that fails lacks it, or is empty, and an import refuses both. */
     private void end() {
         if (count == 0) {
-            out.println(ExportFrame.FIRST_LINE);
+            out.add(ExportFrame.FIRST_LINE);
         }
-        out.println(ExportFrame.lastLine(count));
+        out.add(ExportFrame.lastLine(count));
         out.flush();
     }
 

@@ -2,7 +2,6 @@ package dev.ashlar.cli.command;
 
 import java.io.IOException;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Map;
@@ -149,7 +148,7 @@ public final class ImportCommand implements Command {
     /** Validates the whole input, before any request is sent. */
     private void validate(ImportSource source, boolean allowsEmpty) throws IOException, InterruptedException {
         Items items = source.read(item -> {
-            if (ifAbsent && item.fields().containsKey("revision")) {
+            if (ifAbsent && item.options().containsKey("revision")) {
                 throw new CliException(
                         ExitCode.REFUSED,
                         item.place() + " has a `revision`, which excludes --if-absent; nothing was written");
@@ -222,8 +221,7 @@ public final class ImportCommand implements Command {
         long imported = writer.written();
         long number = 0;
         for (String key : obsolete) {
-            writer.add(new BulkItem(
-                    "deletion " + ++number, key, new LinkedHashMap<>(JsonValue.object("op", "delete", "key", key))));
+            writer.add(BulkItem.deletion("deletion " + ++number, key));
         }
         writer.flush();
         String summary = "imported " + Counted.of(imported, "key");

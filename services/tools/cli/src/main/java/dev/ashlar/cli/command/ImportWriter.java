@@ -46,17 +46,13 @@ final class ImportWriter {
     }
 
     void add(BulkItem item) throws InterruptedException {
-        Object value = item.fields().get("value");
-        long more = item.key().length() + (value == null ? 0L : value.toString().length());
+        long more = item.key().length() + (item.deletes() ? 0 : (item.value().length + 2L) / 3 * 4);
         if (batch.size() == BatchSender.ITEMS_MAX
                 || bytes + more > BatchSender.BYTES_MAX
                 || keys.contains(item.key())) {
             flush();
         }
-        if (ifAbsent) {
-            item.fields().put("absent", true);
-        }
-        batch.add(item);
+        batch.add(ifAbsent ? item.with("absent", true) : item);
         keys.add(item.key());
         bytes += more;
     }

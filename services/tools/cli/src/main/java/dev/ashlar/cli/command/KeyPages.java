@@ -1,15 +1,14 @@
 package dev.ashlar.cli.command;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
-import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
 import dev.ashlar.common.Limits;
@@ -50,12 +49,6 @@ final class KeyPages {
         this.allowed = allowed;
     }
 
-    /** The milliseconds until a listed key expires by its TTL or its lease; empty if it has neither. */
-    static OptionalLong expiresInMs(JsonValue item) {
-        String field = item.has("lease_expires_in_ms") ? "lease_expires_in_ms" : "expires_in_ms";
-        return item.has(field) ? OptionalLong.of(item.path(field).asLong()) : OptionalLong.empty();
-    }
-
     /** The error for a listing that would lack a key. */
     static CliException omission() {
         return new CliException(
@@ -65,9 +58,9 @@ final class KeyPages {
                         + " such keys out; etcdctl shows them, and `ashlar backup` saves them");
     }
 
-    KeyPages inPagesOf(int items) {
-        pageItems = items;
-        return this;
+    /** Limits the keys of the next pages. */
+    void inPagesOf(int items) {
+        pageItems = Math.min(items, Limits.SCAN_LIMIT_MAX);
     }
 
     /** Makes the next page begin at this key or later, in the same snapshot. */
@@ -86,15 +79,15 @@ final class KeyPages {
     }
 
     /**
-     * Fetches the next page of keys as a JSON array, with their values if the query asks for them. The result is empty
+     * Fetches the next page of keys, with their values if the query asks for them. The result is empty
      * at the end of the listing.
      */
-    JsonValue next() throws InterruptedException {
-        JsonValue items = JsonValue.NOTHING;
-        while (items.size() == 0 && left > 0) {
-            items = read(send()).path("items");
+    List<KeyPage.Key> next() throws InterruptedException {
+        List<KeyPage.Key> keys = List.of();
+        while (keys.isEmpty() && left > 0) {
+            keys = read(send()).keys();
         }
-        return items;
+        return keys;
     }
 
     /** Counts the keys of a listing without values. Stores of 0.7.0 cannot count, so they send the keys. */
@@ -108,8 +101,8 @@ final class KeyPages {
                 query.remove("count");
                 response = send();
             }
-            JsonValue page = read(response);
-            keys += page.path("count").asLong() + page.path("items").size();
+            KeyPage page = read(response);
+            keys += page.count() + page.keys().size();
         }
         return keys;
     }
@@ -119,7 +112,7 @@ final class KeyPages {
         return stores.send(Call.get("/v1/kv" + Paths.query(query)));
     }
 
-    private JsonValue read(Answer response) {
+    private KeyPage read(Answer response) {
         if (response.status() == ErrorCode.COMPACTED.status() && hasSnapshots) {
             throw new CliException(
                     ExitCode.REFUSED,
@@ -129,18 +122,18 @@ final class KeyPages {
         if (!response.ok()) {
             throw Problem.of(response);
         }
-        JsonValue page = JsonValue.of(response);
-        hasOmitted |= page.path("omitted").asBoolean();
+        KeyPage page = KeyPage.of(response);
+        hasOmitted |= page.omits();
         if (hasOmitted && !allowed.omission()) {
             throw omission();
         }
-        hasSnapshots |= page.path("snapshot").asBoolean();
+        hasSnapshots |= page.isSnapshot();
         if (hasSnapshots && allowed.noSnapshot()) {
             // Not before: stores of 0.7.0 refuse the parameter.
             query.put("snapshot", "false");
         }
-        String cursor = page.path("cursor").asText();
-        left = cursor.isEmpty() ? 0 : left - page.path("items").size();
+        String cursor = page.cursor();
+        left = cursor.isEmpty() ? 0 : left - page.keys().size();
         query.put("cursor", cursor);
         return page;
     }

@@ -1,18 +1,17 @@
 package dev.ashlar.cli.command;
 
-import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.Session;
 import dev.ashlar.cli.output.OutputFormat;
+import dev.ashlar.cli.output.OutputLines;
 import dev.ashlar.cli.output.Table;
 import dev.ashlar.cli.output.ValuePreview;
 import dev.ashlar.client.http.JsonValue;
@@ -98,16 +97,16 @@ public final class LsCommand implements Command {
         put(query, "keys_only", (keysOnly || count || folders) && value.isEmpty() ? "true" : null);
         KeyPages pages = new KeyPages(root.stores(), query, folders ? null : limit, KeyPages.Allowed.by(given));
         if (folders) {
-            return folders(new Folders(pages, given.text("PREFIX", "")), limit, count);
+            return folders(new Folders(pages, given.text("PREFIX", "")), limit == null ? Long.MAX_VALUE : limit, count);
         }
         if (count && limit == null && (contains + value).isEmpty()) {
             return counted(pages.count());
         }
         long found = 0;
-        for (JsonValue page = pages.next(); page.size() > 0; page = pages.next()) {
-            List<JsonValue> items = new ArrayList<>();
-            for (JsonValue item : page) {
-                if (item.path("key").asText().contains(contains)
+        for (List<KeyPage.Key> page = pages.next(); !page.isEmpty(); page = pages.next()) {
+            List<KeyPage.Key> items = new ArrayList<>();
+            for (KeyPage.Key item : page) {
+                if (item.name().contains(contains)
                         && (value.isEmpty() || text(item).contains(value))) {
                     items.add(item);
                 }
@@ -124,23 +123,25 @@ public final class LsCommand implements Command {
     }
 
     /** Returns the value of a listed key as text, or "" if it is not valid UTF-8. */
-    private static String text(JsonValue item) {
-        String text =
-                ValuePreview.text(Base64.getDecoder().decode(item.path("value").asText()));
+    private static String text(KeyPage.Key item) {
+        String text = ValuePreview.text(item.value());
         return text == null ? "" : text;
     }
 
-    private int folders(Folders folders, Long limit, boolean count) throws InterruptedException {
+    private int folders(Folders folders, long limit, boolean count) throws InterruptedException {
         long found = 0;
-        for (String name = folders.next(); name != null && (limit == null || found < limit); name = folders.next()) {
-            found++;
+        OutputLines out = new OutputLines(root.terminal().out());
+        while (found < limit) {
+            List<String> names = folders.next().stream().limit(limit - found).toList();
+            if (names.isEmpty()) {
+                break;
+            }
+            found += names.size();
             if (!count) {
-                root.terminal()
-                        .out()
-                        .println(
-                                root.output() == OutputFormat.json
-                                        ? JsonValue.line(Map.of("key", name))
-                                        : ValuePreview.printable(name));
+                boolean isJson = root.output() == OutputFormat.json;
+                names.forEach(
+                        name -> out.add(isJson ? JsonValue.line(Map.of("key", name)) : ValuePreview.printable(name)));
+                out.flush();
                 root.terminal().endUnread();
             }
         }
@@ -154,35 +155,48 @@ public final class LsCommand implements Command {
         return ExitCode.OK.number();
     }
 
-    private void show(List<JsonValue> items) {
-        PrintStream out = root.terminal().buffered();
-        for (JsonValue item : items) {
+    private void show(List<KeyPage.Key> items) {
+        OutputLines out = new OutputLines(root.terminal().out());
+        for (KeyPage.Key item : items) {
             if (root.output() == OutputFormat.json) {
-                Map<String, Object> fields = new LinkedHashMap<>(item.fields());
-                String text = text(item);
-                if (!text.isEmpty()) {
-                    fields.put("text", text);
-                }
-                out.println(JsonValue.line(fields));
+                out.add(json(item));
             } else if (keysOnly) {
-                out.println(ValuePreview.printable(item.path("key").asText()));
+                out.add(ValuePreview.printable(item.name()));
             } else {
-                byte[] value = Base64.getDecoder().decode(item.path("value").asText());
-                List<String> row = new ArrayList<>();
-                row.add(ValuePreview.printable(item.path("key").asText()));
-                row.add(item.path("revision").asText());
-                if (ttl) {
-                    OptionalLong leftMs = KeyPages.expiresInMs(item);
-                    row.add(leftMs.isPresent() ? Arguments.seconds(leftMs.getAsLong()) : "-");
-                }
-                row.add(Integer.toString(value.length));
-                row.add(ValuePreview.of(value));
-                table.row(row);
+                table.row(row(item));
             }
         }
-        table.print(out);
         out.flush();
+        table.print(root.terminal().out());
         root.terminal().endUnread();
+    }
+
+    /** The key as the API lists it, and with its value as text. */
+    private String json(KeyPage.Key item) {
+        String text = text(item);
+        return JsonValue.line(JsonValue.object(
+                "key",
+                item.name(),
+                "value",
+                item.hasValue() ? Base64.getEncoder().encodeToString(item.value()) : null,
+                "revision",
+                item.revision() == 0 ? null : item.revision(),
+                "content_type",
+                item.contentType().isEmpty() ? null : item.contentType(),
+                item.isLeased() ? "lease_expires_in_ms" : "expires_in_ms",
+                item.expires() ? item.expiresInMs() : null,
+                "text",
+                text.isEmpty() ? null : text));
+    }
+
+    private List<String> row(KeyPage.Key item) {
+        String key = ValuePreview.printable(item.name());
+        String revision = Long.toString(item.revision());
+        String bytes = Integer.toString(item.value().length);
+        String value = ValuePreview.of(item.value());
+        return ttl
+                ? List.of(key, revision, item.expires() ? Arguments.seconds(item.expiresInMs()) : "-", bytes, value)
+                : List.of(key, revision, bytes, value);
     }
 
     private static void put(Map<String, String> query, String name, String value) {

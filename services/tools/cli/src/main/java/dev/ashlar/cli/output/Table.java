@@ -37,7 +37,9 @@ public final class Table {
      * pages of one listing line up.
      */
     public void print(PrintStream out) {
-        lines().forEach(out::println);
+        OutputLines buffer = new OutputLines(out);
+        lines().forEach(buffer::add);
+        buffer.flush();
     }
 
     /**
@@ -54,10 +56,11 @@ public final class Table {
                 widths[c] = Math.max(widths[c], Colors.width(row.get(c)));
             }
         }
+        StringBuilder line = new StringBuilder();
         for (List<String> row : printed ? rows.subList(1, rows.size()) : rows) {
-            StringBuilder line = new StringBuilder();
+            line.setLength(0);
             for (int c = 0; c < widths.length; c++) {
-                line.append(row.get(c)).append(" ".repeat(widths[c] - Colors.width(row.get(c)) + 2));
+                line.append(row.get(c)).repeat(' ', widths[c] - Colors.width(row.get(c)) + 2);
             }
             lines.add(line.toString().stripTrailing());
         }

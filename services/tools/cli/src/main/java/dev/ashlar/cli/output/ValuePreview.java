@@ -13,17 +13,23 @@ import dev.ashlar.common.error.MessageStream;
 public final class ValuePreview {
     private static final int CHARS_MAX = 48;
     private static final int CODE_POINTS_MAX = 4_096;
+    private static final String BINARY = "(binary)";
 
     private ValuePreview() {}
 
     public static String of(byte[] value) {
-        return shorten(whole(value));
+        String text = text(value);
+        if (text == null) {
+            return BINARY;
+        }
+        // Escaping never shortens a text, and a character has at most two chars.
+        return shorten(MessageStream.escaped(text.substring(0, Math.min(text.length(), 2 * CHARS_MAX + 1))));
     }
 
     /** Formats a value as escaped text, or as "(binary)", without shortening it to the width of a table cell. */
     public static String whole(byte[] value) {
         String text = text(value);
-        return text == null ? "(binary)" : printable(text);
+        return text == null ? BINARY : printable(text);
     }
 
     public static boolean isText(byte[] value) {
@@ -32,6 +38,11 @@ public final class ValuePreview {
 
     /** Decodes a value as UTF-8; null if it is not valid UTF-8. */
     public static String text(byte[] value) {
+        // The constructor is much faster than a decoder, and puts U+FFFD in the place of invalid bytes.
+        String lenient = new String(value, StandardCharsets.UTF_8);
+        if (lenient.indexOf('\uFFFD') < 0) {
+            return lenient;
+        }
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()
