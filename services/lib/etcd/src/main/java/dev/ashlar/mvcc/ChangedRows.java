@@ -1,5 +1,8 @@
 package dev.ashlar.mvcc;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -7,7 +10,8 @@ import java.util.Arrays;
  * creates no object for a row, since one deletion changes up to 250,000 rows. Not thread-safe.
  */
 final class ChangedRows {
-    private static final int MULTIPLIER = 0x9e3779b1;
+    private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final int ROWS_MIN = 8;
 
     private static final byte[][] NO_ROWS = {};
@@ -111,10 +115,15 @@ final class ChangedRows {
      * of the JDK's hash.
      */
     private static int hash(byte[] key) {
-        int hash = 1;
-        for (byte next : key) {
-            hash = (hash + next) * MULTIPLIER;
+        long hash = key.length;
+        int at = 0;
+        for (; at + Long.BYTES <= key.length; at += Long.BYTES) {
+            hash = (hash + (long) LONG.get(key, at)) * MULTIPLIER;
+            hash ^= hash >>> Integer.SIZE;
         }
-        return hash;
+        for (; at < key.length; at++) {
+            hash = (hash + key[at]) * MULTIPLIER;
+        }
+        return (int) ((hash * MULTIPLIER) >>> Integer.SIZE);
     }
 }

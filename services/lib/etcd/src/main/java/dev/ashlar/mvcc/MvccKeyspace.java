@@ -187,9 +187,7 @@ public final class MvccKeyspace extends WritableKeyspace {
         keys.forEach(key -> size.add(key, true));
         command.expect(size.bytes());
         Revision revision = new Revision(this, sequencer);
-        for (ByteString key : keys) {
-            revision.delete(key);
-        }
+        versions.newestOf(keys, (position, newest) -> revision.delete(keys.get(position), newest));
         KeyspaceCounters.Builder next = revision.commit(counters);
         if (limit.isReached()) {
             counters = next.setRevocation(revocation.toBuilder()
@@ -269,6 +267,23 @@ public final class MvccKeyspace extends WritableKeyspace {
             ofKv = Optional.of(new Revision(this, sequencer));
         }
         return ofKv.get();
+    }
+
+    /** Decides about the key at a position in a list, by its newest version. */
+    public interface Condition {
+        boolean holds(int position, KeyVersion newest) throws IOException;
+    }
+
+    /** Deletes the keys that exist and meet a condition, in {@link #revisionOfKv}. Returns their number. */
+    public int deleteOfKv(List<ByteString> keys, Condition condition) throws IOException {
+        int[] deleted = {0};
+        versions.newestOf(keys, (position, newest) -> {
+            if (newest.isPresent() && condition.holds(position, newest.get())) {
+                revisionOfKv().delete(keys.get(position), newest);
+                deleted[0]++;
+            }
+        });
+        return deleted[0];
     }
 
     /** Must be called after each command of {@code /v1/kv}. */

@@ -1,9 +1,11 @@
 package dev.ashlar.mvcc;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -71,6 +73,22 @@ public final class Overlay implements Table.Changing {
         }
     }
 
+    /** As {@link #forEach}, {@linkplain RowKeys#kind kind} by kind. The rows of a kind keep the order of their first change. */
+    public void forEachByKind(BiConsumer<byte[], byte[]> visitor) {
+        int[] kinds = new int[changes.count()];
+        Arrays.setAll(kinds, row -> RowKeys.kind(changes.key(row)));
+        for (int kind = Integer.MIN_VALUE, next; kind != Integer.MAX_VALUE; kind = next) {
+            next = Integer.MAX_VALUE;
+            for (int row = 0; row < kinds.length; row++) {
+                if (kinds[row] == kind) {
+                    visitor.accept(changes.key(row), changes.value(row));
+                } else if (kinds[row] > kind) {
+                    next = Math.min(next, kinds[row]);
+                }
+            }
+        }
+    }
+
     /** Forgets the changes. */
     public void clear() {
         changes.clear();
@@ -93,6 +111,20 @@ public final class Overlay implements Table.Changing {
     public Optional<byte[]> get(byte[] key) throws IOException {
         int row = changes.find(key);
         return row < 0 ? below.get(key) : Optional.ofNullable(changes.value(row));
+    }
+
+    @Override
+    public List<Optional<byte[]>> getAll(List<byte[]> keys) throws IOException {
+        // The table below may cache what it reads, so it must not be asked for a changed row.
+        Iterator<Optional<byte[]>> unchanged = below.getAll(
+                        keys.stream().filter(key -> changes.find(key) < 0).toList())
+                .iterator();
+        List<Optional<byte[]>> rows = new ArrayList<>(keys.size());
+        for (byte[] key : keys) {
+            int row = changes.find(key);
+            rows.add(row < 0 ? unchanged.next() : Optional.ofNullable(changes.value(row)));
+        }
+        return rows;
     }
 
     @Override

@@ -197,7 +197,11 @@ public final class Revision implements EtcdTxn.Writes {
      * sequence number.
      */
     public void delete(ByteString key) throws IOException {
-        Optional<KeyVersion> before = versions.newest(key);
+        delete(key, versions.newest(key));
+    }
+
+    /** As {@link #delete(ByteString)}, for a caller that has just read the key's newest version. */
+    void delete(ByteString key, Optional<KeyVersion> before) {
         if (before.isPresent()) {
             delete(key, before.get());
         } else {

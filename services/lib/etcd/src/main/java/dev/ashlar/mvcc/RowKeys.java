@@ -189,7 +189,12 @@ public final class RowKeys {
 
     /** A row of {@link #OLDER} with a key, and with {@code more} zero bytes after it. */
     private byte[] escaped(ByteString key, int more) {
-        byte[] row = row(OLDER, key.size() + zeros(key) + more);
+        int zeros = zeros(key);
+        byte[] row = row(OLDER, key.size() + zeros + more);
+        if (zeros == 0) {
+            key.copyTo(row, PREFIX_BYTES);
+            return row;
+        }
         for (int i = 0, at = PREFIX_BYTES; i < key.size(); i++) {
             byte next = key.byteAt(i);
             row[at++] = next;
@@ -209,9 +214,14 @@ public final class RowKeys {
         return zeros;
     }
 
+    /** The kind of a keyspace's row; 0 for any other row of the shard. */
+    public static byte kind(byte[] row) {
+        return row.length >= PREFIX_BYTES && row[0] == KEYSPACES ? row[PREFIX_BYTES - 1] : 0;
+    }
+
     /** Whether a row of the shard is one of {@link #NEWEST}. */
     public static boolean isNewest(byte[] row) {
-        return row.length >= PREFIX_BYTES && row[0] == KEYSPACES && row[PREFIX_BYTES - 1] == NEWEST;
+        return kind(row) == NEWEST;
     }
 
     /** The keyspace of a row of {@link #NEWEST}; empty for any other row of the shard. */
@@ -229,7 +239,7 @@ public final class RowKeys {
     }
 
     public static boolean isOlder(byte[] row) {
-        return row.length >= PREFIX_BYTES && row[0] == KEYSPACES && row[PREFIX_BYTES - 1] == OLDER;
+        return kind(row) == OLDER;
     }
 
     public static int keyspaceOfChange(byte[] row) {

@@ -40,6 +40,9 @@ public final class Versions {
      */
     private static final int STEPS_IN_KEY_MAX = 16;
 
+    /** Keys that {@link #newestOf} reads at once. Their versions take little more than a mebibyte. */
+    private static final int BATCH_KEYS_MAX = 1_024;
+
     /** Version of a key. */
     public record Found(ByteString key, KeyVersion version) {}
 
@@ -68,6 +71,29 @@ public final class Versions {
     public Optional<KeyVersion> newest(ByteString key) throws IOException {
         Optional<byte[]> row = table.get(rows.newest(key));
         return row.isEmpty() ? Optional.empty() : Optional.of(version(row.get()));
+    }
+
+    /** Receiver of the newest version of the key at a position in a list. May change that key, but no other. */
+    interface Listed {
+        void visit(int position, Optional<KeyVersion> newest) throws IOException;
+    }
+
+    /** Visits what {@link #newest(ByteString)} returns for each key. Ascending keys are read together. */
+    void newestOf(List<ByteString> keys, Listed visitor) throws IOException {
+        for (int position = 0; position < keys.size(); ) {
+            List<byte[]> batch = new ArrayList<>();
+            for (ByteString key : keys.subList(position, Math.min(keys.size(), position + BATCH_KEYS_MAX))) {
+                byte[] row = rows.newest(key);
+                // A key that comes twice must be read again after its first visit.
+                if (!batch.isEmpty() && Arrays.compareUnsigned(batch.getLast(), row) >= 0) {
+                    break;
+                }
+                batch.add(row);
+            }
+            for (Optional<byte[]> row : table.getAll(batch)) {
+                visitor.visit(position++, row.isEmpty() ? Optional.empty() : Optional.of(version(row.get())));
+            }
+        }
     }
 
     /** The version that a change has made; empty when a compaction has deleted it. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import org.jboss.logging.Logger;
@@ -199,9 +201,13 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine {
             return turn.bytes();
         }
 
+        /**
+         * A change writes rows of several kinds, which lie far apart. RocksDB inserts a row without a search if it directly
+         * follows the previous one, so the rows go kind by kind.
+         */
         @Override
         public void forEach(BiConsumer<byte[], byte[]> visitor) {
-            turn.forEach(visitor);
+            turn.forEachByKind(visitor);
         }
 
         /** The entry comes from a leader of release 0.2.0, or from one with a larger heap, if it exceeds the limit. */
@@ -219,8 +225,19 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine {
 
         @Override
         public Optional<byte[]> get(byte[] key) throws IOException {
-            // The cache has no copies of values, and what a command reads must not depend on the cache (S3).
-            Optional<byte[]> row = turn.get(key);
+            return asCached(key, turn.get(key));
+        }
+
+        @Override
+        public List<Optional<byte[]>> getAll(List<byte[]> keys) throws IOException {
+            List<Optional<byte[]>> found = turn.getAll(keys);
+            return IntStream.range(0, keys.size())
+                    .mapToObj(i -> asCached(keys.get(i), found.get(i)))
+                    .toList();
+        }
+
+        /** The cache has no copies of values, and what a command reads must not depend on the cache (S3). */
+        private static Optional<byte[]> asCached(byte[] key, Optional<byte[]> row) {
             return RowKeys.isNewest(key) ? row.map(Turn::withoutValue) : row;
         }
 

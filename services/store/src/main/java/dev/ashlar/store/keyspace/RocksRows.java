@@ -23,7 +23,7 @@ abstract class RocksRows implements Table {
     }
 
     /** The row at an iterator. A long scan of short rows reads them through a buffer, since JNI is slow to create arrays. */
-    private static final class CurrentRow implements Value {
+    static final class CurrentRow implements Value {
         private static final int UNBUFFERED_ROWS = 16;
         private static final int BUFFER_BYTES = 1_280;
 

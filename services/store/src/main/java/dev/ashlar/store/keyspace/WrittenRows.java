@@ -1,12 +1,16 @@
 package dev.ashlar.store.keyspace;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
+
+import org.rocksdb.RocksIterator;
 
 import dev.ashlar.mvcc.RowKeys;
 import dev.ashlar.raft.state.RocksStateMachine.Walk;
@@ -22,6 +26,12 @@ final class WrittenRows extends RocksRows {
 
     private static final long GAPS_BYTES_MAX = 4 << 20;
     private static final int GAP_OVERHEAD_BYTES = 100;
+
+    /** Fewest rows for which a scan is cheaper than single lookups. */
+    private static final int SCANNED_ROWS_MIN = 16;
+
+    /** A lookup costs about as much as this many steps of a scan. */
+    private static final int STEPS_PER_LOOKUP = 4;
 
     private final RowCache cache;
     private final IntSupplier stateInCache;
@@ -48,6 +58,39 @@ final class WrittenRows extends RocksRows {
         Optional<byte[]> row = Optional.ofNullable(database.get(key));
         cache.read(stateInCache.getAsInt(), key, row);
         return row;
+    }
+
+    /** Reads the rows by one scan as long as they exist, ascend and lie close together, and the rest one by one. */
+    @Override
+    public List<Optional<byte[]>> getAll(List<byte[]> keys) throws IOException {
+        List<Optional<byte[]>> rows = new ArrayList<>(keys.size());
+        if (keys.size() >= SCANNED_ROWS_MIN && Arrays.compareUnsigned(keys.getFirst(), keys.getLast()) < 0) {
+            database.walkBoundedInTurn(
+                    keys.getFirst(),
+                    RowKeys.after(keys.getLast()),
+                    GAP_TOMBSTONES_MIN,
+                    iterator -> addAdjacent(iterator, keys, rows));
+        }
+        for (byte[] key : keys.subList(rows.size(), keys.size())) {
+            rows.add(get(key));
+        }
+        return rows;
+    }
+
+    /** Returns whether the scan has found all rows. */
+    private static boolean addAdjacent(RocksIterator iterator, List<byte[]> keys, List<Optional<byte[]>> rows) {
+        CurrentRow row = new CurrentRow(iterator);
+        int stepsLeft = SCANNED_ROWS_MIN;
+        for (iterator.seekToFirst(); iterator.isValid() && stepsLeft-- > 0; iterator.next()) {
+            if (Arrays.equals(row.key(), keys.get(rows.size()))) {
+                rows.add(Optional.of(row.bytes()));
+                stepsLeft += STEPS_PER_LOOKUP;
+                if (rows.size() == keys.size()) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     @Override

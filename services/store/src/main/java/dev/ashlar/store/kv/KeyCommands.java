@@ -131,22 +131,11 @@ final class KeyCommands implements TxnRun.Writes {
     KvResult deleteRange(KvCommand.DeleteRange range) throws IOException {
         long boundary = range.boundary() == 0 ? store.revision() : range.boundary();
         RangeMatches found = RangeMatches.find(store.keys(), range);
-        for (KvCommand.DeleteKeys.Key match : found.matches()) {
-            store.delete(match.name());
-        }
-        return new KvResult.RangeDeleted(found.matches().size(), boundary, found.lastKey());
+        return new KvResult.RangeDeleted(store.delete(found.matches()), boundary, found.lastKey());
     }
 
     KvResult deleteKeys(KvCommand.DeleteKeys command) throws IOException {
-        long deleted = 0;
-        for (KvCommand.DeleteKeys.Key key : command.keys()) {
-            ItemMeta before = meta(key.name());
-            if (before.exists() && before.revision() == key.revision()) {
-                store.delete(key.name());
-                deleted++;
-            }
-        }
-        return new KvResult.RangeDeleted(deleted, 0, "");
+        return new KvResult.RangeDeleted(store.delete(command.keys()), 0, "");
     }
 
     private KvResult.Deleted remove(byte[] name) throws IOException {

@@ -1,13 +1,16 @@
 package dev.ashlar.store.kv;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.mvcc.Applied;
+import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.row.ItemMeta;
 import dev.ashlar.store.kv.row.KeySource;
+import dev.ashlar.store.kv.row.StoredKey;
 
 /** Writer of the keys of a shard in the rows of one data format, for commands of both APIs. Applying thread only. */
 public interface KeyStore {
@@ -31,6 +34,19 @@ public interface KeyStore {
 
     /** Deletes a key that exists. */
     void delete(byte[] name) throws IOException;
+
+    /** Deletes the keys that still have their revisions, in order, and returns their number. */
+    default int delete(List<KvCommand.DeleteKeys.Key> found) throws IOException {
+        int deleted = 0;
+        for (KvCommand.DeleteKeys.Key key : found) {
+            ItemMeta before = keys().get(key.name()).map(StoredKey::meta).orElse(ItemMeta.ABSENT);
+            if (before.exists() && before.revision() == key.revision()) {
+                delete(key.name());
+                deleted++;
+            }
+        }
+        return deleted;
+    }
 
     /** Revision of the shard after the changes so far. */
     long revision();

@@ -1,6 +1,7 @@
 package dev.ashlar.store.kv;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 import com.google.protobuf.UnsafeByteOperations;
@@ -30,7 +31,7 @@ import dev.ashlar.store.kv.row.TableSource;
 final class KeyspaceStore implements KeyStore {
     private final Keyspaces keyspaces;
     private final MvccKeyspace table;
-    private final KeySource keys;
+    private final TableSource keys;
     private final long timeMs;
 
     private KeyspaceStore(Keyspaces keyspaces, MvccKeyspace table, int number, long timeMs) {
@@ -92,6 +93,11 @@ final class KeyspaceStore implements KeyStore {
     @Override
     public void delete(byte[] name) throws IOException {
         table.revisionOfKv().delete(UnsafeByteOperations.unsafeWrap(name));
+    }
+
+    @Override
+    public int delete(List<KvCommand.DeleteKeys.Key> found) throws IOException {
+        return TableStore.delete(table, keys, found);
     }
 
     @Override

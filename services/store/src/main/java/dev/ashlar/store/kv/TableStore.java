@@ -1,6 +1,7 @@
 package dev.ashlar.store.kv;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
@@ -15,6 +16,7 @@ import dev.ashlar.mvcc.Applied;
 import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.mvcc.MvccKeyspace;
 import dev.ashlar.mvcc.Sequencer;
+import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.history.ChangeLog;
 import dev.ashlar.store.kv.history.ValueReference;
@@ -116,6 +118,18 @@ public final class TableStore implements KeyStore, Sequencer {
     @Override
     public void delete(byte[] name) throws IOException {
         table.revisionOfKv().delete(wrap(name));
+    }
+
+    @Override
+    public int delete(List<KvCommand.DeleteKeys.Key> found) throws IOException {
+        return delete(table, keys, found);
+    }
+
+    /** {@link KeyStore#delete(List)} in any MVCC table, which reads neighbouring keys together and each key once. */
+    static int delete(MvccKeyspace table, TableSource keys, List<KvCommand.DeleteKeys.Key> found) throws IOException {
+        return table.deleteOfKv(
+                found.stream().map(key -> wrap(key.name())).toList(),
+                (position, newest) -> keys.isAt(newest, found.get(position).revision()));
     }
 
     @Override

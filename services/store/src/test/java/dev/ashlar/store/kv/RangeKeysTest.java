@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.raft.Command;
@@ -19,6 +22,7 @@ import dev.ashlar.store.kv.command.KvEnvelope;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.KvSubmission;
 import dev.ashlar.store.kv.command.RangeKeys;
+import dev.ashlar.store.kv.row.Keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -58,6 +62,55 @@ class RangeKeysTest {
         kv.run(List.of(entry));
         assertThat(results).hasSize(1);
         return results.getFirst();
+    }
+
+    /** The keys are read by a scan, which gives up among other keys and among tombstones. */
+    @ParameterizedTest
+    @CsvSource({"1, false", "3, false", "40, false", "3, true", "100, true"})
+    void deletesTheNamedKeysWhateverLiesBetweenThem(int step, boolean hasTombstones) throws IOException {
+        int keys = 3_000;
+        kv.apply(IntStream.range(0, keys)
+                .mapToObj(i -> KvFixture.put(key(i), "x"))
+                .toArray(KvCommand[]::new));
+        if (hasTombstones) {
+            kv.apply(IntStream.range(0, keys)
+                    .filter(i -> i % step != 0)
+                    .mapToObj(i -> KvFixture.delete(key(i)))
+                    .toArray(KvCommand[]::new));
+        }
+
+        KvResult result =
+                kv.one(new KvCommand.DeleteKeys(named(IntStream.range(0, keys).filter(i -> i % step == 0))));
+
+        assertThat(result).isEqualTo(new KvResult.RangeDeleted(keys / step, 0, ""));
+        for (int i = 0; i < keys; i++) {
+            assertThat(kv.value(key(i))).isEqualTo(i % step == 0 || hasTombstones ? "absent" : "x");
+        }
+    }
+
+    @Test
+    void seesTheChangesOfItsOwnEntryAndDeletesARepeatedKeyOnce() throws IOException {
+        kv.apply(
+                IntStream.range(0, 50).mapToObj(i -> KvFixture.put(key(i), "x")).toArray(KvCommand[]::new));
+        kv.reopen();
+        KvCommand twice = new KvCommand.DeleteKeys(named(IntStream.range(0, 100).map(i -> i % 50)));
+
+        List<KvResult> results =
+                kv.apply(new KvCommand.DeleteRange(key(7), "", 0), KvFixture.put(key(30), "y"), twice, twice);
+
+        assertThat(results).endsWith(new KvResult.RangeDeleted(48, 0, ""), new KvResult.RangeDeleted(0, 0, ""));
+        assertThat(kv.value(key(30))).isEqualTo("y");
+        assertThat(kv.one(KvFixture.delete(key(7)))).isEqualTo(new KvResult.NotFound());
+    }
+
+    private static String key(int number) {
+        return "p/" + (10_000 + number);
+    }
+
+    /** The keys with the revisions that they got when they were put in order. */
+    private static List<KvCommand.DeleteKeys.Key> named(IntStream numbers) {
+        return numbers.mapToObj(i -> new KvCommand.DeleteKeys.Key(Keys.bytes(key(i)), i + 1))
+                .toList();
     }
 
     @Test

@@ -168,9 +168,24 @@ public final class StateDatabase {
      */
     public boolean walkBounded(byte[] low, byte[] high, long skippedMax, RocksStateMachine.Walk<?> walk)
             throws IOException {
+        return walkLong(() -> walkSkipping(low, high, skippedMax, walk));
+    }
+
+    /** As {@link #walkBounded}, for the state machine itself. Never refused. */
+    public boolean walkBoundedInTurn(byte[] low, byte[] high, long skippedMax, RocksStateMachine.Walk<?> walk)
+            throws IOException {
+        long stamp = guard.enter();
         try {
-            var unused = walkLong(
-                    () -> walkRange(low, high, options -> options.setMaxSkippableInternalKeys(skippedMax), walk));
+            return walkSkipping(low, high, skippedMax, walk);
+        } finally {
+            guard.exit(stamp);
+        }
+    }
+
+    private boolean walkSkipping(byte[] low, byte[] high, long skippedMax, RocksStateMachine.Walk<?> walk)
+            throws IOException {
+        try {
+            var unused = walkRange(low, high, options -> options.setMaxSkippableInternalKeys(skippedMax), walk);
             return true;
         } catch (IOException e) {
             if (e.getCause() instanceof RocksDBException cause && StateFaults.isIncomplete(cause)) {

@@ -24,6 +24,11 @@ public final class TurnBatch {
     private static final byte TAG_PUT = 1;
     private static final int SERIALIZED_BYTES_MAX = 128 << 10;
 
+    /** A larger batch is serialized too if its rows are short, since the native call then costs more than the copy. */
+    private static final int SHORT_ROW_BYTES_MAX = 256;
+
+    private static final int SERIALIZED_SHORT_ROWS_BYTES_MAX = 4 << 20;
+
     /** Heap that a row takes beside its key and its value. */
     private static final int ROW_OVERHEAD_BYTES = 64;
 
@@ -96,7 +101,9 @@ public final class TurnBatch {
         int[] size = {HEADER_BYTES};
         forEach((key, value) ->
                 size[0] = Math.addExact(size[0], 1 + blockBytes(key) + (value == null ? 0 : blockBytes(value))));
-        if (size[0] <= SERIALIZED_BYTES_MAX) {
+        if (size[0]
+                <= Math.clamp(
+                        (long) SHORT_ROW_BYTES_MAX * count(), SERIALIZED_BYTES_MAX, SERIALIZED_SHORT_ROWS_BYTES_MAX)) {
             Serializer serializer = new Serializer(size[0], count());
             forEach(serializer);
             return new WriteBatch(serializer.bytes);

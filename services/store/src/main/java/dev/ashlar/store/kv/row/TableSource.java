@@ -3,8 +3,10 @@ package dev.ashlar.store.kv.row;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeSet;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -63,9 +65,16 @@ public final class TableSource implements KeySource {
             return Optional.empty();
         }
         KeyVersion version = Versions.version(row.get());
-        return version.getCreateSequence() == 0 && isRestoring()
-                ? Optional.empty()
-                : Optional.of(stored(name, version));
+        return isHidden(version) ? Optional.empty() : Optional.of(stored(name, version));
+    }
+
+    /** Whether {@link #get} gives this ETag to the key that has this newest version. */
+    public boolean isAt(KeyVersion newest, long revision) throws IOException {
+        return meta(newest).revision() == revision && !isHidden(newest);
+    }
+
+    private boolean isHidden(KeyVersion newest) throws IOException {
+        return newest.getCreateSequence() == 0 && isRestoring();
     }
 
     @Override
@@ -137,6 +146,24 @@ public final class TableSource implements KeySource {
             return version.getSequence() >= changes.first();
         });
         return replaced;
+    }
+
+    /** The ETags of a key's latest {@code max} puts and deletions from {@code from} to {@code to}, both inclusive. */
+    public NavigableSet<Long> changesOf(byte[] name, long from, long to, int max) throws IOException {
+        ByteString key = UnsafeByteOperations.unsafeWrap(name);
+        NavigableSet<Long> changes = new TreeSet<>();
+        Table.Visitor versions = (_, row) -> {
+            long revision = Versions.version(row).getSequence();
+            if (revision >= from && revision <= to) {
+                changes.add(revision);
+            }
+            return revision > from && changes.size() < max;
+        };
+        Optional<byte[]> newest = table.get(rows.newest(key));
+        if (newest.isEmpty() || versions.visit(name, newest.get())) {
+            table.scanBackward(rows.older(key, 0, 0), rows.older(key, Long.MAX_VALUE, 0), versions);
+        }
+        return changes;
     }
 
     /** While a backup is being restored, {@code /v1/kv} sees only the keys that it has written. */
