@@ -1,18 +1,18 @@
 package dev.ashlar.store.kv;
 
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import org.rocksdb.RocksIterator;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.etcd.proto.KeyVersion;
@@ -20,7 +20,7 @@ import dev.ashlar.mvcc.KeyRange;
 import dev.ashlar.mvcc.VersionHistory;
 import dev.ashlar.mvcc.Versions.Found;
 import dev.ashlar.store.kv.history.HistoryEvent;
-import dev.ashlar.store.kv.history.HistoryRows;
+import dev.ashlar.store.kv.history.HistorySearch;
 import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.kv.row.StoredKey;
 import dev.ashlar.store.kv.row.TableSource;
@@ -34,8 +34,6 @@ import dev.ashlar.store.kv.row.TableSource;
  * @param more whether the history has older ones, too
  */
 public record KeyHistory(long sinceMs, List<Change> changes, boolean more) {
-    private static final int READ_BYTES_MAX = 1 << 20;
-
     /** A byte that is higher than any in UTF-8. */
     private static final ByteString ABOVE_UTF8 = ByteString.copyFrom(new byte[] {(byte) 0xff});
 
@@ -77,13 +75,9 @@ public record KeyHistory(long sinceMs, List<Change> changes, boolean more) {
                     && (revision < to || (revision == to && KeyRange.compare(key, ByteString.copyFromUtf8(after)) > 0));
         }
 
-        private boolean wants(HistoryEvent event) {
-            return event.changesKey()
-                    && (isPrefix ? event.key().startsWith(name) : event.key().equals(name))
-                    && wants(
-                            event.revision(),
-                            ByteString.copyFromUtf8(event.key()),
-                            event.item().isEmpty());
+        private boolean wantsEvent(long revision, String key, boolean isDeletion) {
+            return (isPrefix ? key.startsWith(name) : key.equals(name))
+                    && wants(revision, ByteString.copyFromUtf8(key), isDeletion);
         }
 
         /** Leaves out the keys that the HTTP API cannot name. */
@@ -152,45 +146,28 @@ public record KeyHistory(long sinceMs, List<Change> changes, boolean more) {
     }
 
     /**
-     * Reads the shard's whole history. The versions of the key table cannot replace it: they lack the times of changes
-     * before data format 5, and the changes of a restore.
+     * Reads the shard's history. The versions of the key table cannot replace it: they lack the times of changes before
+     * data format 5, and the changes of a restore.
+     *
+     * @param candidates see {@link HistorySearch}
      */
-    static KeyHistory ofShard(KvReader replica, Query query) throws IOException {
-        Deque<Change> latest = new ArrayDeque<>();
-        long sinceMs = 0;
+    static KeyHistory ofShard(RocksIterator iterator, LongUnaryOperator candidates, Query query) throws IOException {
+        HistorySearch search = new HistorySearch(
+                iterator,
+                revision -> candidates.applyAsLong(Math.min(revision, query.to())),
+                query::wantsEvent,
+                query.changesMax() + 1);
+        List<Change> changes = new ArrayList<>();
         long bytes = 0;
-        boolean more = false;
-        long after = Math.max(0, replica.historyFirst() - 1);
-        for (HistoryRows rows = replica.history(after, READ_BYTES_MAX);
-                !rows.rows().isEmpty() || rows.compacted();
-                rows = replica.history(after, READ_BYTES_MAX)) {
-            if (rows.compacted()) {
-                // The oldest rows went while this read the ones before.
-                if (replica.historyFirst() - 1 <= after) {
-                    break;
-                }
-                after = replica.historyFirst() - 1;
-                continue;
+        for (Optional<HistorySearch.Match> match = search.next(); match.isPresent(); match = search.next()) {
+            Change change = new Change(match.get().atMs(), match.get().event(), Optional.empty());
+            bytes += change.bytes();
+            if (changes.size() == query.changesMax() || (bytes > query.bytesMax() && !changes.isEmpty())) {
+                return new KeyHistory(search.sinceMs(), List.copyOf(changes), true);
             }
-            for (HistoryRows.Row row : rows.rows()) {
-                sinceMs = sinceMs == 0 ? row.timeMs() : sinceMs;
-                List<HistoryEvent> events = new ArrayList<>();
-                row.addTo(events, 0);
-                for (HistoryEvent event : events) {
-                    if (!query.wants(event)) {
-                        continue;
-                    }
-                    latest.addFirst(new Change(row.timeMs(), event, Optional.empty()));
-                    bytes += latest.getFirst().bytes();
-                    while (latest.size() > query.changesMax() || (bytes > query.bytesMax() && latest.size() > 1)) {
-                        bytes -= latest.removeLast().bytes();
-                        more = true;
-                    }
-                }
-                after = row.last();
-            }
+            changes.add(change);
         }
-        return new KeyHistory(sinceMs, List.copyOf(latest), more);
+        return new KeyHistory(search.sinceMs(), List.copyOf(changes), false);
     }
 
     /**

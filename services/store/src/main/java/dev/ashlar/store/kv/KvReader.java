@@ -47,6 +47,9 @@ public interface KvReader extends KeyReader, KeyspaceReader {
     /** Time of the shard in milliseconds since 1970, as readers can see it; 0 before the first command. */
     long timeMs();
 
+    /** Time from {@link #timeMs} to the expiry of a lease; 0 if the lease does not exist. */
+    long leaseLeftMs(int keyspace, long lease) throws IOException;
+
     /**
      * Returns the expiries that a leader proposes at {@code nowMs}: those of expired keys and locks, the earliest
      * first.

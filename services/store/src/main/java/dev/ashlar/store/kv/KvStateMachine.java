@@ -95,6 +95,9 @@ public final class KvStateMachine extends KeyspaceStateMachine {
 
     private ShardKeys keys;
 
+    /** Whether this turn has a step of a restore or of a migration, which may be the last one. */
+    private boolean hasReplacedVersions;
+
     KvStateMachine(RocksResources resources, RowCache cache, OlderFormats older, Path directory, Windows windows)
             throws IOException {
         super(resources, cache, directory, FIRST_VERSION, FORMAT_5_VERSION);
@@ -177,6 +180,7 @@ public final class KvStateMachine extends KeyspaceStateMachine {
         Optional<byte[]> row = readWritten(Rows.COUNTERS);
         counters = row.isPresent() ? ShardCounters.read(row.get()) : new ShardCounters();
         countersChanged = false;
+        reader.mayLackVersions(counters.revision);
 
         idempotency.reset();
         history.reset();
@@ -194,6 +198,8 @@ public final class KvStateMachine extends KeyspaceStateMachine {
                 && keys.isDefault()) {
             locks.checkEntries(command, keys.store().keys(), nowMs);
         }
+        hasReplacedVersions |=
+                command.hasMigration() || (command.hasRestoration() && command.getKeyspace() == Keyspaces.DEFAULT);
         if (!command.hasMigration()) {
             return keys.apply(command);
         }
@@ -374,6 +380,10 @@ public final class KvStateMachine extends KeyspaceStateMachine {
     @Override
     protected void beforeWrite() {
         keyspacesToBeWritten();
+        if (hasReplacedVersions || !keys.keepsVersions()) {
+            reader.mayLackVersions(counters.revision);
+            hasReplacedVersions = false;
+        }
         if (countersChanged) {
             batch().put(Rows.COUNTERS, counters.toRow());
             countersChanged = false;

@@ -91,6 +91,11 @@ final class ShardKeys {
         return new KeyTableStatus(row, table.map(MvccKeyspace::nextCleaningMs).orElse(Long.MAX_VALUE), isBeingCopied());
     }
 
+    /** Whether each put and deletion leaves a version in the key table. */
+    boolean keepsVersions() {
+        return store instanceof TableStore complete && !complete.table().isBeingRestored();
+    }
+
     /** See {@link KeyTableStatus#isDefault}. */
     boolean isDefault() {
         return row.isPresent() && row.get().getKeyspace() == Keyspaces.DEFAULT;

@@ -4,14 +4,19 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
+import java.util.function.LongUnaryOperator;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
+import dev.ashlar.etcd.proto.LeaseRow;
 import dev.ashlar.mvcc.Keyspace;
+import dev.ashlar.mvcc.RowKeys;
 import dev.ashlar.mvcc.Table;
 import dev.ashlar.raft.state.Region;
 import dev.ashlar.raft.state.StateChecksum;
@@ -51,6 +56,13 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
     private volatile long visibleRevision;
     private volatile long visibleTimeMs;
     private volatile long visibleHistoryFirst;
+
+    /**
+     * Revision from which each put and deletion in the history has a version in the key table. Restores and migrations
+     * leave none, and the rows do not tell when the last of them ended, so this begins anew when they are opened.
+     */
+    private volatile long versionsFrom;
+
     private volatile Runnable listener;
     /** View at a {@code VerifyCommand}, until it is taken. */
     private final AtomicReference<KvView> dueVerification = new AtomicReference<>();
@@ -70,6 +82,11 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
     /** Called by the applying thread after a write, before the keyspaces become visible. */
     void written(KeyTableStatus keyTable) {
         visibleKeyTable = keyTable;
+    }
+
+    /** Called by the applying thread before it writes changes up to this revision that may have no version. */
+    void mayLackVersions(long revision) {
+        versionsFrom = revision + 1;
     }
 
     /** Called by the applying thread last after a write. */
@@ -247,8 +264,25 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
 
     @Override
     public KeyHistory changes(KeyHistory.Query query) throws IOException {
-        KeyHistory history = KeyHistory.ofShard(this, query);
+        LongUnaryOperator candidates = query.isPrefix() ? LongUnaryOperator.identity() : changesOfKey(query);
+        KeyHistory history = database.walk(iterator -> KeyHistory.ofShard(iterator, candidates, query));
         return query.previous() ? history.withPrevious(this, query.bytesMax()) : history;
+    }
+
+    /** The revisions at which a key may have changed: those of its versions, and all below {@link #versionsFrom}. */
+    private LongUnaryOperator changesOfKey(KeyHistory.Query query) throws IOException {
+        try (StateView view = database.openView()) {
+            long from = Math.max(versionsFrom, countersOf(view).historyFirst);
+            Table rows = rowsOf(view);
+            Optional<KeyTableRow> table = ShardKeys.keyTable(rows);
+            if (table.isEmpty()) {
+                return LongUnaryOperator.identity();
+            }
+            // One more change tells whether there are more, and `after` may exclude the change at `to`.
+            NavigableSet<Long> changes = new TableSource(rows, table.get())
+                    .changesOf(Keys.bytes(query.name()), from, query.to(), query.changesMax() + 2);
+            return revision -> Objects.requireNonNullElse(changes.floor(revision), Math.min(revision, from - 1));
+        }
     }
 
     @Override
@@ -259,6 +293,12 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
     @Override
     public void listen(Runnable changed) {
         listener = changed;
+    }
+
+    @Override
+    public long leaseLeftMs(int keyspace, long lease) throws IOException {
+        Optional<byte[]> row = newestRows().get(new RowKeys(keyspace).lease(lease));
+        return row.isEmpty() ? 0 : LeaseRow.parseFrom(row.get()).getExpiresAtMs() - visibleTimeMs;
     }
 
     @Override

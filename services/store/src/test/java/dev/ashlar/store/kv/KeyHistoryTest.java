@@ -3,15 +3,24 @@ package dev.ashlar.store.kv;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import dev.ashlar.etcd.proto.Cleaning;
 import dev.ashlar.etcd.proto.CompactionRequest;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.Restoration;
+import dev.ashlar.etcd.proto.SavedRow;
 import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.row.Rows;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 class KeyHistoryTest {
     private static KeyHistory read(KvFixture kv, String key, long to, int changesMax, long bytesMax)
@@ -108,6 +117,98 @@ class KeyHistoryTest {
 
             assertThat(previous(kv, "k", 99)).containsExactly("102=new", "none");
         }
+    }
+
+    @Test
+    void readsNoChangeOfAnotherKey() throws IOException {
+        try (KvFixture kv = new KvFixture()) {
+            for (String key : List.of("k", "other", "k", "other")) {
+                kv.apply(KvFixture.put(key, "v"));
+            }
+
+            kv.shard.edit(rows -> {
+                rows.delete(Rows.history(2));
+                rows.delete(Rows.history(4));
+                return null;
+            });
+
+            assertThat(changes(read(kv, "k", Long.MAX_VALUE, 9, 99))).containsExactly("3=v", "1=v");
+            assertThatIOException()
+                    .isThrownBy(() -> read(kv, "other", Long.MAX_VALUE, 9, 99))
+                    .withMessage("the history has no row for revision 4");
+        }
+    }
+
+    @Test
+    void hasTheChangesOfARestoreWhichLeavesNoVersions() throws IOException {
+        try (KvFixture kv = new KvFixture()) {
+            Restoration.Builder part = Restoration.newBuilder().setBackup("one");
+            kv.etcd(KeyspaceCommand.newBuilder().setRestoration(part));
+            kv.apply(KvFixture.put("k", "a"));
+            kv.apply(KvFixture.delete("k"));
+            kv.etcd(KeyspaceCommand.newBuilder()
+                    .setRestoration(part.addRows(SavedRow.newBuilder().setRevision(2))));
+
+            kv.apply(KvFixture.put("k", "b"));
+
+            assertThat(changes(read(kv, "k", Long.MAX_VALUE, 9, 99))).containsExactly("3=b", "2 gone", "1=a");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(KvFixture.Rules.class)
+    void hasWhatAWatchWouldGetAcrossMigrationsCompactionsAndRestarts(KvFixture.Rules rules) throws IOException {
+        Random random = new Random(1);
+        try (KvFixture kv = new KvFixture(20, 3_600_000, rules)) {
+            for (int entry = 1; entry <= 400; entry++) {
+                kv.apply(Stream.generate(() -> anyCommand(random))
+                        .limit(1 + random.nextInt(4))
+                        .toArray(KvCommand[]::new));
+                if (entry % 150 == 0) {
+                    kv.reopen();
+                } else if (entry == 60) {
+                    kv.etcd(KvFixture.migration(rules != KvFixture.Rules.OWN_TABLE));
+                } else if (entry > 60 && entry % 25 == 0 && rules != KvFixture.Rules.OWN_TABLE) {
+                    kv.etcd(KeyspaceCommand.newBuilder()
+                            .setCompaction(CompactionRequest.newBuilder().setRevision(kv.etcdRevision())));
+                    kv.etcd(KeyspaceCommand.newBuilder().setCleaning(Cleaning.getDefaultInstance()));
+                }
+
+                assertThatHistoryEqualsWatch(kv.shard.reader(), random);
+            }
+        }
+    }
+
+    private static KvCommand anyCommand(Random random) {
+        String key = "k" + random.nextInt(8);
+        return switch (random.nextInt(10)) {
+            case 0, 1 -> KvFixture.delete(key);
+            case 2 -> new KvCommand.Lock(key, "me", 5_000);
+            case 3 -> new KvCommand.DeleteRange(key, "", 0);
+            default -> KvFixture.put(key, "v" + random.nextInt());
+        };
+    }
+
+    private static void assertThatHistoryEqualsWatch(ShardReader shard, Random random) throws IOException {
+        boolean isPrefix = random.nextInt(4) == 0;
+        boolean deleted = isPrefix && random.nextBoolean();
+        String name = isPrefix ? "k" : "k" + random.nextInt(8);
+        long to = Math.max(0, shard.revision() + 10 - random.nextInt(40));
+        String after = random.nextBoolean() ? "" : "l";
+        int max = 1 + random.nextInt(15);
+        long first = Math.max(0, shard.historyFirst() - 1);
+        List<KeyHistory.Change> watched = shard.history(first, Integer.MAX_VALUE).after(first).reversed().stream()
+                .filter(event -> event.changesKey() && event.key().startsWith(name))
+                .filter(event -> event.revision() < to || (event.revision() == to && after.isEmpty()))
+                .filter(event -> !deleted || event.item().isEmpty())
+                .map(event -> new KeyHistory.Change(0, event, Optional.empty()))
+                .toList();
+
+        KeyHistory history = shard.changes(new KeyHistory.Query(name, isPrefix, deleted, to, after, false, max, 9_999));
+
+        assertThat(changes(history))
+                .isEqualTo(changes(new KeyHistory(0, watched.subList(0, Math.min(max, watched.size())), false)));
+        assertThat(history.more()).isEqualTo(watched.size() > max);
     }
 
     private static List<String> previous(KvFixture kv, String key, long bytesMax) throws IOException {

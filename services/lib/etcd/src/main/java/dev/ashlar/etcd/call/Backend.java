@@ -45,6 +45,9 @@ public interface Backend {
      */
     Future<Void> snapshot(Caller caller, OutputStream out);
 
+    /** Time that a lease had left at the last entry that this store has applied; 0 unless its replica is current. */
+    long leaseLeftMs(long lease);
+
     /** Whether this store still has to delete versions that a compaction has made unreachable. */
     boolean isCleaning();
 

@@ -14,6 +14,7 @@ import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
+import dev.ashlar.etcd.proto.LeaseKeepAliveRequest;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.EtcdException;
 
@@ -34,11 +35,17 @@ final class KeepAlives implements StreamCalls.Requests {
     private final Promise<Void> over = Promise.promise();
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private final Deque<Future<ByteString>> inFlight = new ArrayDeque<>();
+    private final KeepAlivePacer.Pace pace;
+
+    /** Whether the only request waits for the pacer. */
+    private boolean isDelayed;
+
     private boolean hasAllRequests;
     private boolean isProceeding;
 
     /** Throws an {@link EtcdException} when there are too many streams. */
-    KeepAlives(Backend backend, Caller caller, MessageStream answers) {
+    KeepAlives(Backend backend, Caller caller, MessageStream answers, KeepAlivePacer pacer) {
+        this.pace = pacer.new Pace();
         this.backend = backend;
         this.caller = caller;
         this.answers = answers;
@@ -48,7 +55,10 @@ final class KeepAlives implements StreamCalls.Requests {
             waiting.forEach(left -> left.end().run());
             waiting.clear();
         });
-        caller.gone().onComplete(left -> over.tryComplete());
+        caller.gone().onComplete(left -> {
+            endDelay();
+            over.tryComplete();
+        });
         answers.whenRead(this::proceed);
     }
 
@@ -60,8 +70,12 @@ final class KeepAlives implements StreamCalls.Requests {
         try {
             backend.permit(caller, request);
             waiting.add(new Waiting(request, backend.load().keepAlive()));
+            isDelayed = waiting.size() == 1
+                    && inFlight.isEmpty()
+                    && pace.delays(((LeaseKeepAliveRequest) request).getID(), this::endDelay);
             proceed();
         } catch (EtcdException refused) {
+            endDelay();
             end(Optional.of(refused.error()));
         }
     }
@@ -69,7 +83,15 @@ final class KeepAlives implements StreamCalls.Requests {
     @Override
     public void end() {
         hasAllRequests = true;
+        isDelayed = false;
         proceed();
+    }
+
+    private void endDelay() {
+        if (isDelayed) {
+            isDelayed = false;
+            proceed();
+        }
     }
 
     /** Sends the answers that are due, and passes on requests while the client reads its answers. */
@@ -93,6 +115,7 @@ final class KeepAlives implements StreamCalls.Requests {
         }
         Future<ByteString> answer = inFlight.remove();
         if (answer.succeeded()) {
+            pace.responded();
             answers.send(answer.result().toByteArray());
         } else {
             end(Optional.of(Refusals.errorOf(answer.cause())));
@@ -101,7 +124,7 @@ final class KeepAlives implements StreamCalls.Requests {
     }
 
     private boolean askNext() {
-        if (waiting.isEmpty() || answers.isFull()) {
+        if (waiting.isEmpty() || isDelayed || answers.isFull()) {
             return false;
         }
         Semaphore extra = backend.load().extraKeepAlives();

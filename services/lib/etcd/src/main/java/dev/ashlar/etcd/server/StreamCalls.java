@@ -44,18 +44,20 @@ final class StreamCalls {
     private final Vertx vertx;
     private final Backend backend;
     private final Streams streams;
+    private final KeepAlivePacer pacer;
 
     StreamCalls(Vertx vertx, Backend backend, Streams streams) {
         this.vertx = vertx;
         this.backend = backend;
         this.streams = streams;
+        this.pacer = KeepAlivePacer.of(vertx, backend::leaseLeftMs);
     }
 
     /** Begins a call. Throws an {@link EtcdException} when there are too many. */
     Requests open(Method method, Caller caller, MessageStream answers) {
         return switch (method) {
             case WATCH -> watch(caller, answers);
-            case LEASE_KEEP_ALIVE -> new KeepAlives(backend, caller, answers);
+            case LEASE_KEEP_ALIVE -> new KeepAlives(backend, caller, answers, pacer);
             case OBSERVE ->
                 one(
                         caller,

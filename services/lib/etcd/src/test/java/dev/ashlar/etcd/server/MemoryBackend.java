@@ -187,6 +187,11 @@ final class MemoryBackend implements Backend {
 
     /** The cleaning takes a step after each call, as if a leader proposed them meanwhile. */
     @Override
+    public long leaseLeftMs(long lease) {
+        return 0;
+    }
+
+    @Override
     public boolean isCleaning() {
         synchronized (keyspace) {
             try {

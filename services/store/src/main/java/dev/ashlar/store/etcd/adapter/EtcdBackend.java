@@ -1,5 +1,6 @@
 package dev.ashlar.store.etcd.adapter;
 
+import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Optional;
@@ -356,6 +357,16 @@ public final class EtcdBackend implements Backend {
             permit(caller, SnapshotRequest.getDefaultInstance());
             return snapshots.write(replica, number, out);
         });
+    }
+
+    @Override
+    public long leaseLeftMs(long lease) {
+        Optional<Replica> current = local.replica().filter(_ -> local.isSettled());
+        try {
+            return current.isEmpty() ? 0 : current.get().kv().leaseLeftMs(number, lease);
+        } catch (IOException replaced) {
+            return 0;
+        }
     }
 
     @Override

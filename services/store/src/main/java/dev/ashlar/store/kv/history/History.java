@@ -3,6 +3,7 @@ package dev.ashlar.store.kv.history;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.NavigableSet;
@@ -68,12 +69,12 @@ public final class History {
     static final int PART_BYTES = 4 << 20;
 
     /** RocksDB cannot read from the middle of a row, so readers of large rows take turns. */
-    private static final Object LARGE_READ = new Object();
+    static final Object LARGE_READ = new Object();
     /** Limit for one read ahead. Rows are read whole, and the applying thread waits meanwhile. */
     private static final int LOOK_AHEAD_BYTES = 1 << 20;
 
     /** Maximum length of four varints. */
-    private static final int HEADER_BYTES = 40;
+    static final int HEADER_BYTES = 40;
 
     /** Kind of a put with a {@link ValueReference}, after those of {@link HistoryEvent.Kind}. */
     private static final int REFERENCE = 4;
@@ -255,14 +256,14 @@ public final class History {
     }
 
     /** Reads the beginning of a row of {@code size} bytes, up to its events. */
-    private static RowMeta meta(byte[] key, ByteReader in, int size) throws IOException {
+    static RowMeta meta(byte[] key, ByteReader in, int size) throws IOException {
         long timeMs = in.varint();
         long count = in.varint();
         long bytes = count == 0 ? in.varint() : size;
         return Rows.good(in, new RowMeta(Rows.historyFirst(key), count == 0 ? in.varint() : count, bytes, timeMs));
     }
 
-    private static boolean at(RocksIterator iterator) {
+    static boolean at(RocksIterator iterator) {
         return iterator.isValid() && iterator.key()[0] == Rows.HISTORY;
     }
 
@@ -272,9 +273,7 @@ public final class History {
      * Any thread may call this.
      */
     public static HistoryRows read(RocksIterator iterator, long after, int bytesMax) throws IOException {
-        iterator.seek(Rows.COUNTERS);
-        boolean counted = iterator.isValid() && java.util.Arrays.equals(iterator.key(), Rows.COUNTERS);
-        ShardCounters counters = counted ? ShardCounters.read(iterator.value()) : new ShardCounters();
+        ShardCounters counters = counters(iterator);
         List<HistoryRows.Row> rows = new ArrayList<>();
         if (after >= counters.revision) {
             return new HistoryRows(rows, counters.revision, false);
@@ -321,6 +320,12 @@ public final class History {
         return new HistoryRows(rows, counters.revision, false);
     }
 
+    static ShardCounters counters(RocksIterator iterator) throws IOException {
+        iterator.seek(Rows.COUNTERS);
+        boolean counted = iterator.isValid() && Arrays.equals(iterator.key(), Rows.COUNTERS);
+        return counted ? ShardCounters.read(iterator.value()) : new ShardCounters();
+    }
+
     /** Reads the events after a revision from the large row at the iterator, as a row of about {@link #PART_BYTES}. */
     private static HistoryRows.Row part(RocksIterator iterator, long after) throws IOException {
         synchronized (LARGE_READ) {
@@ -357,7 +362,7 @@ public final class History {
      *
      * @param keys gets the key of a put or a deletion
      */
-    private static long skipEvent(ByteReader events, Optional<Consumer<String>> keys) throws IOException {
+    static long skipEvent(ByteReader events, Optional<Consumer<String>> keys) throws IOException {
         int from = events.position();
         int kind = events.one();
         if (keys.isPresent() && (kind == REFERENCE || kind <= HistoryEvent.Kind.DELETE.ordinal())) {
@@ -373,7 +378,7 @@ public final class History {
     }
 
     /** Row whose events are still to be read. */
-    private record StoredRow(RowMeta meta, ByteReader events) {
+    record StoredRow(RowMeta meta, ByteReader events) {
         /** The row as readers and other stores get it: each put with its whole item. */
         HistoryRows.Row withValues(ValueReference.Reader values, List<String> laterKeys) throws IOException {
             ByteWriter out = new ByteWriter((int) meta.bytes());
