@@ -87,10 +87,11 @@ public final class ShardExport {
                 .orElseThrow(EtcdError.NO_KEYSPACE::exception);
         view.checkThatNotRestored(number);
         ShardSection section = ShardSection.begin(out, 0, view.revision());
-        if (view.isJoined(number)) {
+        boolean isShared = number == Keyspaces.DEFAULT && hasItemsInRows(view);
+        if (!isShared && view.isJoined(number)) {
             writeItems(view, section);
         }
-        writeRows(view, keyspace, false, section);
+        writeRows(view, keyspace, isShared, section);
         return section.end();
     }
 

@@ -1,5 +1,6 @@
 package dev.ashlar.store.backup;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -26,8 +27,10 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.SstFileReader;
 import org.rocksdb.SstFileReaderIterator;
 
+import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.common.backup.BackupHeader;
+import dev.ashlar.common.backup.BackupWriter;
 import dev.ashlar.common.backup.CheckpointFile;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.backup.ShardManifest;
@@ -148,6 +151,24 @@ class CleanCheckpointTest {
         }
 
         assertThat(text(out.toByteArray())).contains("team stays").doesNotContain("SECRET");
+    }
+
+    @Test
+    void aSnapshotOfDefaultHasEachValueOnceAndReadsAsAKeyAndItsRow() throws Exception {
+        plant(true);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        BackupWriter snapshot = new BackupWriter(out, HEADER);
+
+        try (KvView view = state.reader().view()) {
+            snapshot.shard(section -> ShardExport.writeKeyspace(view, Keyspaces.DEFAULT, section));
+        }
+        snapshot.finishAsSnapshot();
+
+        Contents contents = Contents.verify(new ByteArrayInputStream(out.toByteArray()), Progress.silent());
+        assertThat(text(out.toByteArray())).containsOnlyOnce("stays");
+        assertThat(contents.keys()).isEqualTo(1);
+        assertThat(contents.sharesKeys()).isTrue();
+        assertThat(contents.lacksRowsOfSharedKeys()).isFalse();
     }
 
     @Test

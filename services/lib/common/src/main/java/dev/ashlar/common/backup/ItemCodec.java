@@ -17,65 +17,73 @@ final class ItemCodec {
      * Kind of a key with its value. A reader refuses a backup with an unknown kind, since skipping an item would lose
      * data silently.
      */
-    private static final int KIND_ITEM = 1;
+    private static final byte KIND_ITEM = 1;
 
-    private static final int KIND_OF_KEYSPACE = 2;
-    private static final int KIND_KEYSPACE = 3;
+    private static final byte KIND_OF_KEYSPACE = 2;
+    private static final byte KIND_KEYSPACE = 3;
 
     /** Kind of the row of a key with a ttl, which only data format 5 has. */
-    private static final int KIND_EXPIRING_ROW = 5;
+    private static final byte KIND_EXPIRING_ROW = 5;
     /**
      * Kind of a key that {@code /v1/kv} and etcd's API share. The item holds the key of {@code /v1/kv}, then its row
      * without the bytes of the value.
      */
-    private static final int KIND_SHARED = 4;
+    private static final byte KIND_SHARED = 4;
     /** Kind of a keyspace with a stored retention, which only data format 5 has. */
-    private static final int KIND_KEYSPACE_WITH_RETENTION = 6;
+    private static final byte KIND_KEYSPACE_WITH_RETENTION = 6;
 
     /** Limit of the bytes that follow the value in a row, which are only a few numbers and short texts. */
     private static final int ROW_END_BYTES_MAX = 1 << 10;
+
+    /** More than the kinds, numbers and lengths of a key and its row take. */
+    private static final int FIXED_BYTES_MAX = 64;
 
     private static final int VALUE_BYTES_MAX = Limits.VALUE_BYTES_MAX;
 
     private ItemCodec() {}
 
-    static void write(DataOutputStream out, BackupItem item) throws IOException {
+    /** Upper bound of the bytes of an item, without the row of a shared key. A char takes up to three bytes. */
+    static int bytesMax(BackupItem item) {
+        return FIXED_BYTES_MAX + 3 * (item.key().length() + item.contentType().length()) + item.value().length;
+    }
+
+    static void write(ByteBuffer out, BackupItem item) {
         if (item.beginsKeyspace()) {
             String retention = item.keyspaceRetention();
-            out.writeByte(retention.isEmpty() ? KIND_KEYSPACE : KIND_KEYSPACE_WITH_RETENTION);
+            out.put(retention.isEmpty() ? KIND_KEYSPACE : KIND_KEYSPACE_WITH_RETENTION);
             text(out, item.keyspaceName());
-            out.writeLong(item.keyspaceQuotaBytes());
-            out.writeInt((int) item.keyspaceRequestsPerS());
+            out.putLong(item.keyspaceQuotaBytes());
+            out.putInt((int) item.keyspaceRequestsPerS());
             if (!retention.isEmpty()) {
                 text(out, retention);
             }
             return;
         }
         if (item.isOfKeyspace()) {
-            out.writeByte(item.ttlMs() == 0 ? KIND_OF_KEYSPACE : KIND_EXPIRING_ROW);
+            out.put(item.ttlMs() == 0 ? KIND_OF_KEYSPACE : KIND_EXPIRING_ROW);
             if (item.ttlMs() != 0) {
-                out.writeLong(item.ttlMs());
+                out.putLong(item.ttlMs());
             }
-            out.writeInt(item.value().length);
-            out.write(item.value());
+            out.putInt(item.value().length);
+            out.put(item.value());
             return;
         }
-        out.writeByte(KIND_ITEM);
+        out.put(KIND_ITEM);
         writeKey(out, item);
     }
 
     /** Writes a key and its row with one copy of the value. A reader returns the two items. */
-    static void writeShared(DataOutputStream out, BackupItem item, byte[] row) throws IOException {
+    static void writeShared(ByteBuffer out, BackupItem item, byte[] row) {
         byte[] value = item.value();
         for (int end = row.length; end >= value.length && row.length - end <= ROW_END_BYTES_MAX; end--) {
             int start = end - value.length;
             if (Arrays.equals(row, start, end, value, 0, value.length)) {
-                out.writeByte(KIND_SHARED);
+                out.put(KIND_SHARED);
                 writeKey(out, item);
-                out.writeInt(start);
-                out.write(row, 0, start);
-                out.writeInt(row.length - end);
-                out.write(row, end, row.length - end);
+                out.putInt(start);
+                out.put(row, 0, start);
+                out.putInt(row.length - end);
+                out.put(row, end, row.length - end);
                 return;
             }
         }
@@ -83,14 +91,14 @@ final class ItemCodec {
         write(out, BackupItem.ofKeyspace(row));
     }
 
-    private static void writeKey(DataOutputStream out, BackupItem item) throws IOException {
+    private static void writeKey(ByteBuffer out, BackupItem item) {
         text(out, item.key());
         text(out, item.contentType());
-        out.writeLong(item.revision());
-        out.writeLong(item.createRevision());
-        out.writeLong(item.ttlMs());
-        out.writeInt(item.value().length);
-        out.write(item.value());
+        out.putLong(item.revision());
+        out.putLong(item.createRevision());
+        out.putLong(item.ttlMs());
+        out.putInt(item.value().length);
+        out.put(item.value());
     }
 
     static List<BackupItem> read(Frame frame) throws BackupException {
@@ -172,6 +180,11 @@ final class ItemCodec {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
         out.writeShort(utf8.length);
         out.write(utf8);
+    }
+
+    private static void text(ByteBuffer out, String text) {
+        byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+        out.putShort((short) utf8.length).put(utf8);
     }
 
     static String text(ByteBuffer in) {

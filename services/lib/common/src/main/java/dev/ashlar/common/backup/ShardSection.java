@@ -1,9 +1,9 @@
 package dev.ashlar.common.backup;
 
-import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 
@@ -17,8 +17,9 @@ public final class ShardSection {
     private final int shard;
     private final long revision;
     private final MessageDigest digest = Sha256.digest();
-    private final PendingItems pending = new PendingItems();
-    private final DataOutputStream fields = new DataOutputStream(pending);
+    /** The payload of the next frame. No stream, which would take two locks for each field. */
+    private ByteBuffer pending = ByteBuffer.allocate(0);
+
     private long items;
     private long payloadBytes;
 
@@ -40,14 +41,22 @@ public final class ShardSection {
 
     /** Adds an item. The summary counts only keys; rows of keyspaces contribute only to its hash. */
     public void add(BackupItem item) throws IOException {
-        ItemCodec.write(fields, item);
+        ItemCodec.write(withRoom(ItemCodec.bytesMax(item)), item);
         added(item);
     }
 
     /** Adds a key that both APIs share, and its row of the keyspace {@code default}, with one copy of the value. */
     public void addShared(BackupItem item, byte[] row) throws IOException {
-        ItemCodec.writeShared(fields, item, row);
+        ItemCodec.writeShared(withRoom(ItemCodec.bytesMax(item) + row.length), item, row);
         added(item);
+    }
+
+    private ByteBuffer withRoom(int bytes) {
+        if (pending.remaining() < bytes) {
+            int capacity = Math.max(2 * pending.capacity(), pending.position() + bytes);
+            pending = ByteBuffer.allocate(capacity).put(pending.flip());
+        }
+        return pending;
     }
 
     private void added(BackupItem item) throws IOException {
@@ -55,7 +64,7 @@ public final class ShardSection {
             items++;
             payloadBytes += item.payloadBytes();
         }
-        if (pending.size() >= FRAME_BYTES) {
+        if (pending.position() >= FRAME_BYTES) {
             flush();
         }
     }
@@ -70,18 +79,11 @@ public final class ShardSection {
     }
 
     private void flush() throws IOException {
-        if (pending.size() > 0) {
-            Frame frame = pending.frame();
+        if (pending.position() > 0) {
+            Frame frame = new Frame(Frame.ITEMS, pending.array(), pending.position());
             digest.update(frame.bytes(), 0, frame.length());
             frame.writeTo(out);
-            pending.reset();
-        }
-    }
-
-    /** Buffer that becomes a frame without a copy. */
-    private static final class PendingItems extends ByteArrayOutputStream {
-        Frame frame() {
-            return new Frame(Frame.ITEMS, buf, count);
+            pending.clear();
         }
     }
 
