@@ -104,6 +104,7 @@ public final class EtcdTxn {
                     result.setResponseDeleteRange(revision.deleteRange(step.getRequestDeleteRange()).toBuilder()
                             .setHeader(header()));
                 case REQUEST_RANGE -> {
+                    keyspace.budget.beginRange();
                     result.setResponseRange(
                             keyspace.rangeOf(step.getRequestRange()).setHeader(header()));
                 }
@@ -129,6 +130,7 @@ public final class EtcdTxn {
             Optional<KeyVersion> version = versions.newest(compare.getKey());
             return version.isEmpty() ? holdsWithoutKey(compare) : holds(compare, compare.getKey(), version.get());
         }
+        keyspace.budget.beginRange();
         if (compare.getTarget() != Compare.CompareTarget.VALUE) {
             return holdsForAll(compare, range);
         }

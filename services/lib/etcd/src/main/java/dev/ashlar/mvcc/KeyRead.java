@@ -25,7 +25,7 @@ public final class KeyRead {
                 || request.getRevision() > 0
                 || request.getKeysOnly()
                 || request.getCountOnly()
-                || RangeRead.isFiltered(request)) {
+                || RangeOptions.isFiltered(request)) {
             return Optional.empty();
         }
         Versions versions = new Versions(table, new RowKeys(keyspace), ReadBudget.ofReads());

@@ -278,11 +278,27 @@ public class Keyspace {
                 .at(rows.keyspace(), request.getRevision() > 0 ? request.getRevision() : revision());
     }
 
-    /** Serves only the first keys of a range; see {@link RangeRead#part}. */
+    /** As {@link #list}, for only the first keys of a range; see {@link PageRead#part}. */
     public Applied part(RangeRequest request) throws IOException {
         checkThatOpen();
         check(request);
-        return answered(RangeRead.part(versions, budget, request).build());
+        ListEncoder encoder = new ListEncoder(command, rows, cache, budget);
+        PageRead page = new PageRead(versions, budget, encoder, countsOf(request), request, revision());
+        Optional<Applied> encoded = page.part();
+        if (encoded.isPresent()) {
+            return encoded.get();
+        }
+        budget.begin();
+        RangeResponse.Builder same = rangeOf(request.toBuilder()
+                .setLimit(page.taken())
+                .clearSortTarget()
+                .clearSortOrder()
+                .clearCountOnly()
+                .build());
+        return new Applied(
+                RangeResponse.newBuilder().setMore(same.getMore()).build(),
+                revision(),
+                same.clearCount().clearMore().build().toByteString());
     }
 
     /** Whether a transaction changes nothing, so that {@link #read} can run it. */
@@ -370,15 +386,15 @@ public class Keyspace {
         if (revision < counters.getRevision()) {
             rest.setRevision(revision);
         }
-        RangeResponse.Builder part;
-        do {
+        boolean hasMore = true;
+        while (hasMore) {
             budget.begin();
-            part = RangeRead.part(versions, budget, rest.build());
-            for (KeyValue found : part.getKvsList()) {
-                checksum.update(found.toByteArray());
-                rest.setKey(found.getKey().concat(ZERO));
-            }
-        } while (part.getMore());
+            Applied part = part(rest.build());
+            hasMore = ((RangeResponse) part.answer()).getMore();
+            EncodedRange keys = EncodedRange.of(part.encodedKvs());
+            keys.forEach(kv -> checksum.update(kv.toByteArray()));
+            rest.setKey(keys.nextKey());
+        }
         return (int) checksum.getValue();
     }
 

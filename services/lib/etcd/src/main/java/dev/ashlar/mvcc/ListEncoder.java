@@ -94,6 +94,10 @@ public final class ListEncoder {
         slots.add(slot);
         storedRows++;
         storedBytes += slot.capacity;
+        // A row is hardly larger than its element of the list, so the rest of the range need not be scanned.
+        if (storedBytes > 2 * budget.bytesMax()) {
+            throw EtcdError.ANSWER_TOO_LARGE.exception();
+        }
     }
 
     /** Adds a key for {@code keys_only}. */

@@ -23,6 +23,11 @@ final class PageRead {
 
     private static final int USUAL_PAGE_KEYS = 500;
 
+    /** Limits for a {@link #part}. */
+    private static final int PART_KEYS = 10_000;
+
+    private static final long PART_BYTES = 1 << 20;
+
     private final Versions versions;
     private final ReadBudget budget;
     private final ListEncoder encoder;
@@ -31,6 +36,8 @@ final class PageRead {
     private final long viewRevision;
     private final long limit;
     private long taken;
+    private long partBytes;
+    private boolean hasMore;
     /** Null before the first key. */
     private ByteString lastKey;
 
@@ -47,21 +54,19 @@ final class PageRead {
         this.counts = counts;
         this.request = request;
         this.viewRevision = viewRevision;
-        this.limit = request.getCountOnly() ? 0 : RangeRead.limit(request);
+        this.limit = request.getCountOnly() ? 0 : RangeOptions.limit(request);
     }
 
     /** Whether a request is for a range without sorting and filters, so that its first keys are the response. */
     static boolean serves(RangeRequest request) {
-        return !request.getRangeEnd().isEmpty() && RangeRead.isInOrder(request) && !RangeRead.isFiltered(request);
+        return !request.getRangeEnd().isEmpty() && RangeOptions.isInOrder(request) && !RangeOptions.isFiltered(request);
     }
 
     /** Returns empty if the {@linkplain ListEncoder#finish encoder} does. */
     Optional<Applied> run() throws IOException {
         KeyRange range = new KeyRange(request.getKey(), request.getRangeEnd());
-        if (limit > 0 && isOfNewest()) {
-            versions.peekNewest(range, this::take);
-        } else if (limit > 0) {
-            versions.at(request.getRevision(), range, limit, one -> take(one.key(), one.version()));
+        if (limit > 0) {
+            visit(range, limit, this::take);
         }
         long remaining = taken < limit ? 0 : countRemaining(range);
         RangeResponse rest = RangeResponse.newBuilder()
@@ -69,6 +74,40 @@ final class PageRead {
                 .setMore(remaining > 0 && !request.getCountOnly())
                 .build();
         return encoder.finish().map(kvs -> new Applied(rest, viewRevision, kvs));
+    }
+
+    /**
+     * Reads the first keys that pass the filters, about a mebibyte of them, and whether there are more. Neither sorts nor
+     * counts. Returns empty if the {@linkplain ListEncoder#finish encoder} does.
+     */
+    Optional<Applied> part() throws IOException {
+        long most = Math.min(RangeOptions.limit(request), PART_KEYS);
+        visit(new KeyRange(request.getKey(), request.getRangeEnd()), most + 1, (key, version) -> {
+            if (!RangeOptions.isWanted(request, version)) {
+                return true;
+            }
+            hasMore = taken == most || partBytes >= PART_BYTES;
+            if (!hasMore) {
+                partBytes += request.getKeysOnly() ? key.size() : version.getBytes();
+                var unused = take(key, version);
+            }
+            return !hasMore;
+        });
+        RangeResponse rest = RangeResponse.newBuilder().setMore(hasMore).build();
+        return encoder.finish().map(kvs -> new Applied(rest, viewRevision, kvs));
+    }
+
+    /** Number of keys in the page or part. */
+    long taken() {
+        return taken;
+    }
+
+    private void visit(KeyRange range, long wantedKeys, Versions.Peek visitor) throws IOException {
+        if (isOfNewest()) {
+            versions.peekNewest(range, visitor);
+        } else {
+            versions.at(request.getRevision(), range, wantedKeys, one -> visitor.visit(one.key(), one.version()));
+        }
     }
 
     private boolean isOfNewest() {

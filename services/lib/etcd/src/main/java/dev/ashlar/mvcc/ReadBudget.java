@@ -23,6 +23,18 @@ public final class ReadBudget {
      */
     private static final long READ_SHARE = 24;
 
+    /**
+     * Rows after which a transaction that only reads begins no further range. A range that has begun may visit any number,
+     * as it may outside a transaction.
+     */
+    static final long TXN_ROWS_MAX = 1_000_000;
+
+    /** Size of a looked-up value that takes as long as a row of a scan. */
+    private static final int ROW_WORTH_BYTES = 512;
+
+    /** Rows of a scan that take as long as a lookup. */
+    private static final int LOOKUP_ROWS = 8;
+
     /** Rows after which a read checks that its client still waits. Short reads never check. */
     private static final int CHECK_EVERY_ROWS = 1_024;
 
@@ -43,6 +55,9 @@ public final class ReadBudget {
     private long entryBytes;
     private long rows;
     private long bytes;
+    /** Lookups for sorting, as the rows that would have taken as long. */
+    private long lookupRows;
+
     private BooleanSupplier isAbandoned = () -> false;
 
     /** Null for commands, which never depend on the memory of one store. */
@@ -61,9 +76,12 @@ public final class ReadBudget {
 
     /** Limits for reads outside the log: only the memory of this process matters. */
     static ReadBudget ofReads() {
-        return new ReadBudget(
-                Long.MAX_VALUE,
-                Math.clamp(Runtime.getRuntime().maxMemory() / READ_SHARE, READ_BYTES_MIN, READ_BYTES_MAX));
+        return new ReadBudget(Long.MAX_VALUE, readBytesMax());
+    }
+
+    /** Size of the largest response that this process builds in memory for a read. */
+    public static long readBytesMax() {
+        return Math.clamp(Runtime.getRuntime().maxMemory() / READ_SHARE, READ_BYTES_MIN, READ_BYTES_MAX);
     }
 
     long bytesMax() {
@@ -121,6 +139,7 @@ public final class ReadBudget {
     /** Must be called before each request. */
     void begin() {
         rows = 0;
+        lookupRows = 0;
         bytes = 0;
         neededBytes = 0;
     }
@@ -131,6 +150,18 @@ public final class ReadBudget {
         }
         if (rows % CHECK_EVERY_ROWS == 0 && isAbandoned.getAsBoolean()) {
             throw EtcdError.TIMEOUT.exception();
+        }
+    }
+
+    /** Counts the work for a value that was looked up only for sorting. */
+    void lookedUp(int valueBytes) {
+        lookupRows += LOOKUP_ROWS + valueBytes / ROW_WORTH_BYTES;
+    }
+
+    /** Must be called before each range that a transaction reads or compares. Commands have their own limit. */
+    void beginRange() {
+        if (!isForCommands() && rows + lookupRows > TXN_ROWS_MAX) {
+            throw EtcdError.TXN_READS_TOO_MUCH.exception();
         }
     }
 

@@ -279,6 +279,13 @@ public final class Versions {
      *     {@link Long#MAX_VALUE}: the number of rows that it visits is part of the data format
      */
     void at(long revision, KeyRange range, long wantedKeys, Visitor visitor) throws IOException {
+        if (range.isOneKey() && !budget.isForCommands()) {
+            Optional<KeyVersion> unchanged = newest(range.key()).filter(newest -> newest.getModRevision() <= revision);
+            if (unchanged.isPresent()) {
+                visitor.visit(new Found(range.key(), unchanged.get()));
+                return;
+            }
+        }
         Optional<KeyRange> rest = Optional.of(range).filter(keys -> !keys.isEmpty());
         while (rest.isPresent()) {
             Window window = new Window(revision, rest.get(), Math.max(WINDOW_KEYS_MIN, wantedKeys));

@@ -68,8 +68,7 @@ class LongRangesTest {
 
     @Test
     void theFirstKeysAtARevisionCostNoScanOfTheOthers() throws IOException {
-        RangeResponse answer =
-                (RangeResponse) view().part(all().setLimit(10).build()).answer();
+        RangeResponse answer = part(all().setLimit(10));
 
         assertThat(answer.getKvsCount()).isEqualTo(10);
         assertThat(scannedRows).isLessThan(KEYS / 5);
@@ -81,8 +80,7 @@ class LongRangesTest {
             put("a/" + i, "x".repeat(100_000));
         }
 
-        RangeResponse answer =
-                (RangeResponse) view().part(all().clearRevision().build()).answer();
+        RangeResponse answer = part(all().clearRevision());
 
         assertThat(answer.getKvsCount()).isEqualTo(11);
         assertThat(answer.getMore()).isTrue();
@@ -121,6 +119,11 @@ class LongRangesTest {
         assertThatThrownBy(() -> abandoned.hash(HashKVRequest.getDefaultInstance()))
                 .hasMessage(EtcdError.TIMEOUT.text());
         assertThat(scannedRows).isLessThan(6_000);
+    }
+
+    private RangeResponse part(RangeRequest.Builder request) throws IOException {
+        Applied part = view().part(request.build());
+        return RangeResponse.parseFrom(part.encodedKvs().concat(part.answer().toByteString()));
     }
 
     private RangeRequest.Builder all() {

@@ -13,7 +13,6 @@ import dev.ashlar.etcd.access.Rights;
 import dev.ashlar.etcd.feed.ChangePages;
 import dev.ashlar.etcd.proto.MemberListResponse;
 import dev.ashlar.etcd.proto.RangeRequest;
-import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
 import dev.ashlar.etcd.proto.StatusResponse;
 import dev.ashlar.mvcc.EtcdError;
@@ -34,10 +33,10 @@ public interface Backend {
     Future<ByteString> ask(Method method, Message request, Caller caller);
 
     /**
-     * The first keys of a range, about a mebibyte of them, whichever store leads the keys. The response has its header and says
-     * whether there are more keys, but does not count them.
+     * The first keys of a range that pass its filters, about a mebibyte of them, as an encoded range response. The response has
+     * its header and says whether there are more keys, but is not sorted and does not count the keys.
      */
-    Future<RangeResponse> part(RangeRequest request, Caller caller);
+    Future<ByteString> part(RangeRequest request, Caller caller);
 
     /**
      * Writes a snapshot of the keyspace with every change that was acknowledged before, and then closes the stream. The stream

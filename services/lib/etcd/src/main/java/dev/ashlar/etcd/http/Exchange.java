@@ -70,6 +70,9 @@ public interface Exchange {
 
     void end();
 
+    /** Breaks off the response to a request that has changed nothing, so that the client takes no part of it for the whole. */
+    void abort();
+
     /** Whether the client has too much to read already. */
     boolean isFull();
 

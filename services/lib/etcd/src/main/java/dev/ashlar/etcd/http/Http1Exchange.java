@@ -215,7 +215,8 @@ final class Http1Exchange implements Exchange {
         }
     }
 
-    private void abort() {
+    @Override
+    public void abort() {
         HttpPort.abort(channel);
     }
 

@@ -401,6 +401,12 @@ public final class Http2Stream implements Exchange {
 
     // ---- The end
 
+    /** gRPC's clients report this code as {@code Unavailable}, on which they repeat a read. */
+    @Override
+    public void abort() {
+        evict(Http2Error.REFUSED_STREAM);
+    }
+
     /** Ends the stream at once, and tells the client. */
     void reset(Http2Error error) {
         frames.reset(id, error);

@@ -14,6 +14,7 @@ import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.http.Exchange;
+import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.watch.EventPart;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.EtcdException;
@@ -197,9 +198,17 @@ public final class Call {
             report(response.succeeded() ? Optional.empty() : outcome);
         } else if (response.succeeded()) {
             end(Optional.empty(), () -> codec.respond(response.result()));
+        } else if (onlyRequest instanceof RangeRequest range && LargeRange.serves(range, response.cause())) {
+            respondInParts(range);
         } else {
             fail(response.cause());
         }
+    }
+
+    /** The call goes on as a stream, which may last as long as its client reads, and so is no request in flight. */
+    private void respondInParts(RangeRequest range) {
+        memory.close();
+        service.openStream(this, method, new Responses()).receive(range);
     }
 
     /** The way of the requests from the codec to the service. */
@@ -262,6 +271,11 @@ public final class Call {
         @Override
         public void send(EventPart part) {
             codec.send(part);
+        }
+
+        @Override
+        public Future<Void> send(MessagePart part) {
+            return codec.send(part);
         }
 
         @Override

@@ -4,6 +4,7 @@ import java.util.Optional;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.vertx.core.Future;
 
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.watch.EventPart;
@@ -44,6 +45,9 @@ interface Codec {
 
     /** Sends events of a watch. */
     void send(EventPart part);
+
+    /** As {@link MessageStream#send(MessagePart)}. */
+    Future<Void> send(MessagePart part);
 
     /** Ends the call; with an error if there is one. */
     void end(Optional<EtcdException> error);

@@ -14,6 +14,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
+import io.vertx.core.Future;
 
 import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.call.Checks;
@@ -54,6 +55,7 @@ final class GrpcCodec implements Codec {
     private Method method;
     private boolean hasAllRequests;
     private boolean hasBegun;
+    private boolean isInMessage;
 
     GrpcCodec(Http2Stream stream) {
         this.stream = stream;
@@ -257,6 +259,19 @@ final class GrpcCodec implements Codec {
         }
     }
 
+    @Override
+    public Future<Void> send(MessagePart part) {
+        begin();
+        if (part.isFirst()) {
+            stream.write(ByteBuffer.allocate(PREFIX_BYTES)
+                    .putInt(1, (int) part.totalBytes())
+                    .array());
+        }
+        isInMessage = !part.isLast();
+        Answers.slicesOf(part.fields()).forEach(stream::write);
+        return Future.succeededFuture();
+    }
+
     /** The beginning of a message, which continues with {@code moreBytes} of other fields. */
     private static byte[] prefixed(Message head, int moreBytes) {
         int size = head.getSerializedSize();
@@ -272,6 +287,10 @@ final class GrpcCodec implements Codec {
 
     @Override
     public void end(Optional<EtcdException> failure) {
+        if (isInMessage) {
+            stream.abort();
+            return;
+        }
         if (failure.isEmpty()) {
             begin();
             stream.end(OK);

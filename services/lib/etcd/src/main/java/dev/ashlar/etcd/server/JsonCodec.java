@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 
 import dev.ashlar.common.memory.Reservation;
@@ -36,6 +37,8 @@ final class JsonCodec implements Codec {
     private boolean isRead;
     private boolean hasBegun;
     private boolean isInLine;
+    /** Null unless a response in parts has begun, and lacks its last part. */
+    private JsonWriter unfinished;
 
     /** @param origins whether a request is not that of a foreign web page */
     JsonCodec(Vertx vertx, Exchange exchange, Method method, Predicate<Exchange> origins) {
@@ -138,6 +141,24 @@ final class JsonCodec implements Codec {
                 .array());
     }
 
+    @Override
+    public Future<Void> send(MessagePart part) {
+        if (part.isFirst()) {
+            begin();
+            unfinished = JsonWriter.ofParts(Json.description(method.answer()));
+        }
+        JsonWriter writer = unfinished;
+        Reservation memory = exchange.account().empty(Resource.RESPONSE_BYTES);
+        memory.resize((long) (CONVERSION_COPIES * part.fields().size()));
+        return vertx.executeBlocking(() -> writer.add(part.fields().toByteArray(), part.isLast()), false)
+                .onSuccess(text -> {
+                    text.forEach(exchange::write);
+                    unfinished = part.isLast() ? null : writer;
+                })
+                .onComplete(_ -> memory.close())
+                .mapEmpty();
+    }
+
     /** The events as the elements of an array, without its brackets. */
     private byte[] elements(EventBatch events) {
         String response = Json.write(events.encoded(), method.answer());
@@ -159,6 +180,10 @@ final class JsonCodec implements Codec {
 
     @Override
     public void end(Optional<EtcdException> error) {
+        if (unfinished != null) {
+            exchange.abort();
+            return;
+        }
         if (error.isPresent() && !hasBegun) {
             Refusals.send(exchange, error.get());
             return;

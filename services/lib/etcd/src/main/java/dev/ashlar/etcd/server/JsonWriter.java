@@ -22,45 +22,82 @@ import com.google.protobuf.WireFormat;
 final class JsonWriter {
     private static final JsonFactory FACTORY = new JsonFactory();
 
-    private final byte[] encoded;
-    private final CodedInputStream in;
+    private final Descriptor responseType;
     private final JsonGenerator out;
+    /** The text that {@link #add} has not returned yet. */
+    private final List<byte[]> text;
 
-    private JsonWriter(byte[] encoded, JsonGenerator out) {
-        this.encoded = encoded;
-        this.in = CodedInputStream.newInstance(encoded);
-        this.out = out;
+    private byte[] encoded;
+    private CodedInputStream in;
+    /** Number of the response's last field so far. */
+    private int lastField;
+
+    private JsonWriter(Descriptor responseType, OutputStream to, List<byte[]> text) {
+        this.responseType = responseType;
+        this.text = text;
+        try {
+            out = FACTORY.createGenerator(to);
+            out.writeStartObject();
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
     }
 
-    /** The JSON text in UTF-8, in parts of a few kilobytes. */
-    static List<byte[]> parts(byte[] encoded, Descriptor type) {
-        List<byte[]> parts = new ArrayList<>();
+    /** A writer for a response whose fields come in several parts. One thread at a time. */
+    static JsonWriter ofParts(Descriptor type) {
+        List<byte[]> text = new ArrayList<>();
         OutputStream collector = new OutputStream() {
             @Override
             public void write(int one) {
-                parts.add(new byte[] {(byte) one});
+                text.add(new byte[] {(byte) one});
             }
 
             @Override
             public void write(byte[] bytes, int from, int length) {
-                parts.add(Arrays.copyOfRange(bytes, from, from + length));
+                text.add(Arrays.copyOfRange(bytes, from, from + length));
             }
         };
-        write(encoded, type, collector);
-        return parts;
+        return new JsonWriter(type, collector, text);
+    }
+
+    /** The JSON text in UTF-8, in parts of a few kilobytes. */
+    static List<byte[]> parts(byte[] encoded, Descriptor type) {
+        return ofParts(type).add(encoded, true);
     }
 
     static void write(byte[] encoded, Descriptor type, OutputStream to) {
-        try (JsonGenerator out = FACTORY.createGenerator(to)) {
-            new JsonWriter(encoded, out).message(type);
+        new JsonWriter(type, to, List.of()).convert(encoded, true);
+    }
+
+    /** Converts further whole fields. Returns the next text in UTF-8, in parts of a few kilobytes. */
+    List<byte[]> add(byte[] fields, boolean isLast) {
+        convert(fields, isLast);
+        List<byte[]> next = List.copyOf(text);
+        text.clear();
+        return next;
+    }
+
+    private void convert(byte[] fields, boolean isLast) {
+        encoded = fields;
+        in = CodedInputStream.newInstance(fields);
+        try {
+            lastField = fields(responseType, lastField);
+            if (isLast) {
+                endMessage();
+                out.close();
+            }
         } catch (IOException broken) {
             throw new UncheckedIOException("a response cannot be read", broken);
+        } finally {
+            // A writer may wait long for its next part.
+            encoded = null;
+            in = null;
         }
     }
 
-    private void message(Descriptor type) throws IOException {
-        out.writeStartObject();
-        int previous = 0;
+    /** Writes the fields that follow the field with the number {@code before}. Returns the number of the last one. */
+    private int fields(Descriptor type, int before) throws IOException {
+        int previous = before;
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
             if (field == null) {
@@ -77,6 +114,10 @@ final class JsonWriter {
             }
             value(field);
         }
+        return previous;
+    }
+
+    private void endMessage() throws IOException {
         endArray();
         out.writeEndObject();
     }
@@ -111,7 +152,9 @@ final class JsonWriter {
             }
             case MESSAGE -> {
                 int outer = in.pushLimit(in.readRawVarint32());
-                message(field.getMessageType());
+                out.writeStartObject();
+                fields(field.getMessageType(), 0);
+                endMessage();
                 in.popLimit(outer);
             }
             default -> throw new IOException("no response of etcd's API has a field like " + field.getFullName());

@@ -2,6 +2,8 @@ package dev.ashlar.etcd.server;
 
 import java.util.Optional;
 
+import io.vertx.core.Future;
+
 import dev.ashlar.etcd.watch.EventPart;
 import dev.ashlar.mvcc.EtcdError;
 
@@ -34,6 +36,14 @@ interface MessageStream {
 
     /** Sends events of a watch. */
     void send(EventPart part);
+
+    /**
+     * Sends a part of a unary call's response. The next part must wait for the result. A stream that ends before the last part
+     * is aborted.
+     */
+    default Future<Void> send(MessagePart part) {
+        return Future.failedFuture(EtcdError.NOT_SERVED.exception());
+    }
 
     /** Whether {@link #send(EventPart)} copies even a large batch. */
     default boolean copiesEvents() {

@@ -18,6 +18,7 @@ import dev.ashlar.etcd.proto.RangeRequest.SortTarget;
 import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.RangeStreamResponse;
 import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.RangeOptions;
 
 /**
  * Answer to a range request in parts, so that its size has no limit. All parts are read at the revision of the first one.
@@ -54,10 +55,7 @@ final class RangeStream {
         if (request.getSortOrder() == SortOrder.DESCEND || (request.getSortOrder() == SortOrder.ASCEND && !byKey)) {
             return Future.failedFuture(EtcdError.STREAM_NOT_SORTED.exception());
         }
-        if (request.getMinModRevision() != 0
-                || request.getMaxModRevision() != 0
-                || request.getMinCreateRevision() != 0
-                || request.getMaxCreateRevision() != 0) {
+        if (RangeOptions.isFiltered(request)) {
             return Future.failedFuture(EtcdError.STREAM_NOT_FILTERED.exception());
         }
         RangeStream stream = new RangeStream(backend, calls, caller, answers);
@@ -83,7 +81,7 @@ final class RangeStream {
         }
         boolean isShort = revision == 0 && (rest.getLimit() == 0 || rest.getLimit() > FIRST_KEYS);
         backend.part(isShort ? rest.toBuilder().setLimit(FIRST_KEYS).build() : rest, caller)
-                .compose(part -> send(rest, part))
+                .compose(part -> send(rest, (RangeResponse) SubCalls.parse(Method.RANGE, part)))
                 .onSuccess(left -> left.ifPresentOrElse(this::nextWhenRead, ended::tryComplete))
                 .onFailure(ended::tryFail);
     }

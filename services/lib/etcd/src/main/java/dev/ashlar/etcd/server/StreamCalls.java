@@ -64,6 +64,10 @@ final class StreamCalls {
                         answers,
                         (request, calls) ->
                                 Observation.run(backend, calls, ((LeaderRequest) request).getName(), answers));
+            case RANGE ->
+                one(caller, answers, (request, _) -> new LargeRange(
+                                vertx, backend, caller, (RangeRequest) request, answers, LargeRange.STALL_MS)
+                        .run());
             case RANGE_STREAM ->
                 one(
                         caller,

@@ -62,13 +62,15 @@ final class SubCalls {
     /** The answer to a request for the leader. */
     Future<Message> ask(Method method, Message request) {
         Checks.check(request);
-        return backend.ask(method, request, caller).map(bytes -> {
-            try {
-                return method.answer().getParserForType().parseFrom(bytes);
-            } catch (InvalidProtocolBufferException broken) {
-                throw EtcdError.UNREADABLE.exception();
-            }
-        });
+        return backend.ask(method, request, caller).map(bytes -> parse(method, bytes));
+    }
+
+    static Message parse(Method method, ByteString response) {
+        try {
+            return method.answer().getParserForType().parseFrom(response);
+        } catch (InvalidProtocolBufferException broken) {
+            throw EtcdError.UNREADABLE.exception();
+        }
     }
 
     /** The encoded answer to the whole call, with the newest revision in its header. */

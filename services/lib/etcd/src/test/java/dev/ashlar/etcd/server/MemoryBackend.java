@@ -13,7 +13,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -36,7 +35,6 @@ import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.MemberListResponse;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
-import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
 import dev.ashlar.etcd.proto.StatusResponse;
 import dev.ashlar.mvcc.Applied;
@@ -64,6 +62,8 @@ final class MemoryBackend implements Backend {
     private volatile Function<ChangeQuery, Future<Changes>> reader = this::read;
     private volatile boolean isTokenRemoved;
     private volatile long quotaBytes;
+    private volatile long listBytesMax = Long.MAX_VALUE;
+    private volatile Runnable afterPart = () -> {};
     private volatile boolean hasMajority = true;
 
     private volatile boolean hasLeader = true;
@@ -127,6 +127,9 @@ final class MemoryBackend implements Backend {
         }
         try {
             Applied applied = run(request);
+            if (applied.encodedKvs().size() > listBytesMax) {
+                throw EtcdError.ANSWER_TOO_LARGE.exception();
+            }
             asked.incrementAndGet();
             return answersWaitFor.map(Answers.encode(header(applied.revision()), applied));
         } catch (EtcdException refused) {
@@ -135,18 +138,26 @@ final class MemoryBackend implements Backend {
     }
 
     @Override
-    public Future<RangeResponse> part(RangeRequest request, Caller caller) {
+    public Future<ByteString> part(RangeRequest request, Caller caller) {
         synchronized (keyspace) {
             try {
                 Applied part = Keyspace.view(table, 0).part(request);
-                return Future.succeededFuture(
-                        RangeResponse.parseFrom(Answers.encode(header(part.revision()), part.answer())));
-            } catch (InvalidProtocolBufferException impossible) {
-                throw new UncheckedIOException(impossible);
+                afterPart.run();
+                return Future.succeededFuture(Answers.encode(header(part.revision()), part));
             } catch (IOException | EtcdException refused) {
                 return Future.failedFuture(refused);
             }
         }
+    }
+
+    /** Refuses larger ranges, as a store with a small heap does. */
+    void limitLists(long bytes) {
+        listBytesMax = bytes;
+    }
+
+    /** Has a task run after each part of a range was read. */
+    void afterPart(Runnable task) {
+        afterPart = task;
     }
 
     /** Writes the values of the first keys, one after the other. */

@@ -7,6 +7,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Promise;
 
 import dev.ashlar.etcd.call.Caller;
@@ -70,6 +71,12 @@ final class ReadAnswers implements MessageStream {
         if (part.isLast()) {
             send(parts.toByteArray());
         }
+    }
+
+    @Override
+    public Future<Void> send(MessagePart part) {
+        send(part.fields().toByteArray());
+        return Future.succeededFuture();
     }
 
     @Override

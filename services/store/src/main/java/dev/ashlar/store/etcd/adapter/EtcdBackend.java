@@ -31,7 +31,6 @@ import dev.ashlar.etcd.proto.LeaseTimeToLiveRequest;
 import dev.ashlar.etcd.proto.LeaseTimeToLiveResponse;
 import dev.ashlar.etcd.proto.MemberListResponse;
 import dev.ashlar.etcd.proto.RangeRequest;
-import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
 import dev.ashlar.etcd.proto.SnapshotRequest;
 import dev.ashlar.etcd.proto.StatusResponse;
@@ -184,7 +183,7 @@ public final class EtcdBackend implements Backend {
     }
 
     @Override
-    public Future<RangeResponse> part(RangeRequest request, Caller caller) {
+    public Future<ByteString> part(RangeRequest request, Caller caller) {
         return askAs(caller, asker -> leader.part(number, request, asker));
     }
 

@@ -61,6 +61,8 @@ public class EtcdRoute {
     static final String POSITION = "POSITION";
     /** In place of a method: the first keys of a range. */
     static final String PART = "PART";
+    /** As {@link #PART}, for a range with filters. A leader before 0.8.0, which would ignore them, responds with {@code NOT_SERVED}. */
+    static final String FILTERED_PART = "FILTERED_PART";
     /** In place of a method: a command of an administrator, as it comes into the log. */
     static final String APPLY = "APPLY";
     /**
@@ -217,7 +219,7 @@ public class EtcdRoute {
                 case POSITION -> administration.position(replica, number);
                 case REPORT -> administration.report(replica);
                 case CALLS -> calls(body, asker);
-                case PART -> work.part(replica, number, RangeRequest.parseFrom(body), asker);
+                case PART, FILTERED_PART -> work.part(replica, number, RangeRequest.parseFrom(body), asker);
                 case COPIED -> administration.copied(replica, number, CopyStep.parseFrom(body), asker);
                 case COUNT -> administration.count(replica, number, KeyCount.parseFrom(body));
                 case APPLY, LIMITS -> administration.apply(replica, KeyspaceCommand.parseFrom(body));

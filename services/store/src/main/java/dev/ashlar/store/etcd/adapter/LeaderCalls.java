@@ -33,6 +33,7 @@ import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.etcd.proto.TxnResponse;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.EtcdException;
+import dev.ashlar.mvcc.RangeOptions;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.etcd.local.Asker;
 import dev.ashlar.store.etcd.local.LocalAdministration;
@@ -84,11 +85,16 @@ public class LeaderCalls {
                 .map(replica -> work.answer(replica, keyspace, request, asker))));
     }
 
-    /** The first keys of a range. */
-    Future<RangeResponse> part(int keyspace, RangeRequest request, Asker asker) {
-        return send(new EtcdProtocol.Request(EtcdRoute.PART, keyspace, request, asker, () -> work.leading()
-                        .map(leading -> work.part(leading, keyspace, request, asker))))
-                .map(bytes -> read(() -> RangeResponse.parseFrom(bytes)));
+    /** The encoded response with the first keys of a range. A follower serves it itself when it can. */
+    Future<ByteString> part(int keyspace, RangeRequest request, Asker asker) {
+        String name = RangeOptions.isFiltered(request) ? EtcdRoute.FILTERED_PART : EtcdRoute.PART;
+        return send(new EtcdProtocol.Request(name, keyspace, request, asker, () -> work.leading()
+                        .or(() -> work.reading(request))
+                        .map(replica -> work.part(replica, keyspace, request, asker))))
+                .recover(failed -> Future.failedFuture(
+                        failed instanceof EtcdException refused && refused.error() == EtcdError.NOT_SERVED
+                                ? EtcdError.ANSWER_TOO_LARGE.exception()
+                                : failed));
     }
 
     /** Has the log apply a command of an administrator of the cluster. */

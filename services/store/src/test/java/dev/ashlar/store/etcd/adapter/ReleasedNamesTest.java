@@ -34,6 +34,7 @@ class ReleasedNamesTest {
                         EtcdRoute.CALLS,
                         EtcdRoute.POSITION,
                         EtcdRoute.PART,
+                        EtcdRoute.FILTERED_PART,
                         EtcdRoute.APPLY,
                         EtcdRoute.LIMITS,
                         EtcdRoute.COPIED,
