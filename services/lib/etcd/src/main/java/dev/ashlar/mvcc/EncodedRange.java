@@ -22,7 +22,7 @@ public record EncodedRange(RangeResponse rest, ByteString kvs, int keys, ByteStr
 
     /** Receiver of an encoded {@code KeyValue}. */
     public interface Visitor {
-        void visit(ByteString kv) throws IOException;
+        void visit(byte[] kv) throws IOException;
     }
 
     /** Splits a response, in which the elements of {@code kvs} must be adjacent. */
@@ -57,7 +57,7 @@ public record EncodedRange(RangeResponse rest, ByteString kvs, int keys, ByteStr
     public void forEach(Visitor visitor) throws IOException {
         CodedInputStream in = kvs.newCodedInput();
         while (in.readTag() != 0) {
-            visitor.visit(in.readBytes());
+            visitor.visit(in.readByteArray());
         }
     }
 }

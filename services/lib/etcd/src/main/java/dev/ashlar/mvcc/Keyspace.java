@@ -264,7 +264,7 @@ public class Keyspace {
         check(request);
         ListEncoder encoder = new ListEncoder(command, rows, cache, budget);
         Optional<Applied> encoded = PageRead.serves(request)
-                ? new PageRead(versions, budget, encoder, countsOf(request), request, revision()).run()
+                ? new PageRead(versions, budget, encoder, countsOf(request), request, counters).run()
                 : RangeRead.encoded(versions, budget, encoder, request, revision());
         if (encoded.isPresent()) {
             return encoded.get();
@@ -283,7 +283,7 @@ public class Keyspace {
         checkThatOpen();
         check(request);
         ListEncoder encoder = new ListEncoder(command, rows, cache, budget);
-        PageRead page = new PageRead(versions, budget, encoder, countsOf(request), request, revision());
+        PageRead page = new PageRead(versions, budget, encoder, countsOf(request), request, counters);
         Optional<Applied> encoded = page.part();
         if (encoded.isPresent()) {
             return encoded.get();
@@ -392,7 +392,7 @@ public class Keyspace {
             Applied part = part(rest.build());
             hasMore = ((RangeResponse) part.answer()).getMore();
             EncodedRange keys = EncodedRange.of(part.encodedKvs());
-            keys.forEach(kv -> checksum.update(kv.toByteArray()));
+            keys.forEach(checksum::update);
             rest.setKey(keys.nextKey());
         }
         return (int) checksum.getValue();

@@ -2,10 +2,12 @@ package dev.ashlar.mvcc;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 import com.google.protobuf.ByteString;
 
 import dev.ashlar.etcd.proto.KeyVersionOrBuilder;
+import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
 
@@ -34,6 +36,7 @@ final class PageRead {
     private final RangeRequest request;
     private final RangeCounts.AtRevision counts;
     private final long viewRevision;
+    private final long compacted;
     private final long limit;
     private long taken;
     private long partBytes;
@@ -47,13 +50,14 @@ final class PageRead {
             ListEncoder encoder,
             RangeCounts.AtRevision counts,
             RangeRequest request,
-            long viewRevision) {
+            KeyspaceCounters view) {
         this.versions = versions;
         this.budget = budget;
         this.encoder = encoder;
         this.counts = counts;
         this.request = request;
-        this.viewRevision = viewRevision;
+        this.viewRevision = view.getRevision();
+        this.compacted = view.getCompacted();
         this.limit = request.getCountOnly() ? 0 : RangeOptions.limit(request);
     }
 
@@ -135,8 +139,21 @@ final class PageRead {
         long gapMax = GAP_PAGES_MAX * Math.max(taken, USUAL_PAGE_KEYS);
         long gap =
                 earlier.isEmpty() ? gapMax : countBetween(earlier.get().range().key(), range.key(), gapMax);
-        long remaining = gap < gapMax ? earlier.get().keys() - gap - taken : count(rest, Long.MAX_VALUE);
-        counts.remember(rest, remaining);
+        long remaining = gap < gapMax ? earlier.get().keys() - gap - taken : countAnew(range, rest);
+        if (lastKey != null) {
+            counts.remember(rest, remaining);
+        }
+        return remaining;
+    }
+
+    /** Counts the keys after the page without a count at its revision, and remembers the count of the whole range. */
+    private long countAnew(KeyRange range, KeyRange rest) throws IOException {
+        Optional<RangeCounts.Counted> older = counts.before(range, compacted);
+        OptionalLong keys = older.isEmpty()
+                ? OptionalLong.empty()
+                : versions.countFrom(older.get(), isOfNewest() ? viewRevision : request.getRevision());
+        long remaining = keys.isPresent() ? keys.getAsLong() - taken : count(rest, Long.MAX_VALUE);
+        counts.remember(range, taken + remaining);
         return remaining;
     }
 

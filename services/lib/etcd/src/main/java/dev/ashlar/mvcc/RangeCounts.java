@@ -2,6 +2,7 @@ package dev.ashlar.mvcc;
 
 import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -12,7 +13,8 @@ import com.google.protobuf.ByteString;
 
 /**
  * Cache of the numbers of keys that paged lists have left to read. Each page reports the number of all keys up to the
- * end of its range, so without this cache a list of n pages would scan its range n/2 times.
+ * end of its range, so without this cache a list of n pages would scan its range n/2 times. A later count of the same range
+ * starts from an entry too; see {@link CountChange}.
  *
  * <p>The keys of a range never change at a given revision. An instance must be dropped when revisions can recur, as
  * after a restore. Thread-safe.
@@ -81,6 +83,18 @@ public final class RangeCounts {
                 }
             }
             return Optional.ofNullable(best);
+        }
+
+        /** The latest count of exactly this range at an earlier revision, which is {@code oldest} or later. */
+        Optional<Counted> before(KeyRange range, long oldest) {
+            synchronized (entries) {
+                return entries.stream()
+                        .filter(entry -> entry.keyspace() == keyspace
+                                && entry.revision() >= oldest
+                                && entry.revision() < revision
+                                && entry.range().equals(range))
+                        .max(Comparator.comparingLong(Counted::revision));
+            }
         }
 
         void remember(KeyRange range, long keys) {

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
@@ -240,6 +241,11 @@ public final class Versions {
             return ++keys[0] < max;
         });
         return keys[0];
+    }
+
+    /** As {@link CountChange#keysAt}. */
+    OptionalLong countFrom(RangeCounts.Counted earlier, long revision) throws IOException {
+        return CountChange.keysAt(revision, earlier, table, rows);
     }
 
     /** Keys that exist in a range, without the copies of their values. */

@@ -13,11 +13,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.ashlar.etcd.proto.Cleaning;
+import dev.ashlar.etcd.proto.CompactionRequest;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
+import dev.ashlar.etcd.proto.RequestOp;
+import dev.ashlar.etcd.proto.TxnRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -121,6 +125,65 @@ class PageReadTest {
             }
         }
         assertThat(incomplete).isGreaterThan(300);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCountAfterAFewWritesReadsOnlyTheirChanges(boolean isCountOnly) throws IOException {
+        putAll();
+        RangeCounts counts = new RangeCounts();
+        RangeRequest request = all().setKey(ByteString.copyFromUtf8("key2"))
+                .setRangeEnd(ByteString.copyFromUtf8("key5"))
+                .setLimit(10)
+                .setCountOnly(isCountOnly)
+                .build();
+        var unused = list(counts, request);
+        Random random = new Random(1);
+
+        for (int round = 0; round < 50; round++) {
+            String key = "key" + random.nextInt(KEYS / 10);
+            deletePrefix(key + random.nextInt(10));
+            put(ByteString.copyFromUtf8(key + random.nextInt(20)), 2_000);
+            put(ByteString.copyFromUtf8(key + random.nextInt(20)), 10);
+            scannedRows = 0;
+
+            assertThat(list(counts, request))
+                    .isEqualTo(Keyspace.view(table, 0).range(request).answer());
+            assertThat(scannedRows).isLessThan(150);
+        }
+    }
+
+    @Test
+    void aCountBeforeACompactionOrALargeDeletionIsNotCarriedOn() throws IOException {
+        putAll();
+        RangeCounts counts = new RangeCounts();
+        RangeRequest request = all().setCountOnly(true).build();
+        assertThat(list(counts, request).getCount()).isEqualTo(KEYS);
+
+        // The cleaning deletes only one of the two changes of this revision.
+        apply(KeyspaceCommand.newBuilder()
+                .setTxn(TxnRequest.newBuilder().addSuccess(putStep("a")).addSuccess(putStep("b"))));
+        put(ByteString.copyFromUtf8("b"), 1);
+        apply(KeyspaceCommand.newBuilder()
+                .setCompaction(CompactionRequest.newBuilder().setRevision(keyspace.revision())));
+        apply(KeyspaceCommand.newBuilder().setCleaning(Cleaning.getDefaultInstance()));
+        assertThat(list(counts, request).getCount()).isEqualTo(KEYS + 2);
+
+        deletePrefix("key");
+        scannedRows = 0;
+        assertThat(list(counts, request).getCount()).isEqualTo(2);
+        assertThat(scannedRows).isLessThan(KEYS / 5);
+    }
+
+    private static RequestOp.Builder putStep(String key) {
+        return RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)));
+    }
+
+    private void deletePrefix(String prefix) throws IOException {
+        apply(KeyspaceCommand.newBuilder()
+                .setDeleteRange(DeleteRangeRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8(prefix))
+                        .setRangeEnd(ByteString.copyFromUtf8(prefix + "~"))));
     }
 
     @Test

@@ -57,7 +57,7 @@ final class SortedKeys {
                 KeyValue kv = KeyValue.parseFrom(encoded);
                 long rank = RangeOptions.rank(
                         request, entries.size(), kv.getVersion(), kv.getCreateRevision(), kv.getModRevision());
-                int size = CodedOutputStream.computeBytesSize(RangeResponse.KVS_FIELD_NUMBER, encoded);
+                int size = CodedOutputStream.computeByteArraySize(RangeResponse.KVS_FIELD_NUMBER, encoded);
                 entries.add(new Entry(kv.getKey().toByteArray(), rank, size));
                 bytes[0] += kv.getKey().size() + ENTRY_BYTES;
             });
