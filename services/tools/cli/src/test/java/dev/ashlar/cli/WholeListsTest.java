@@ -93,6 +93,14 @@ class WholeListsTest {
     }
 
     @Test
+    void anOpThatIsNoTextIsNoPut() {
+        Ran ran = ashlar("{\"op\":[\"delete\"],\"key\":\"a\",\"text\":\"\"}\n", "import -");
+
+        assertThat(ran.err()).contains("`op` must be put or delete");
+        assertThat(store.asked).isEmpty();
+    }
+
+    @Test
     void pruneSkipsNoInvalidItem() {
         Ran ran = ashlar(
                 "{\"key\":\"a\",\"text\":\"1\"}\n{\"key\":\"b\",\"text\":2}\n",

@@ -223,7 +223,7 @@ final class JsonExport {
                 return ValuePreview.printable(String.valueOf(invalid.getMessage()));
             }
         }
-        String op = item.path("op").asText("put");
+        String op = isSet(item.path("op")) ? item.path("op").asText() : "put";
         if (!op.equals("put") && !op.equals("delete")) {
             return "`op` must be put or delete";
         }
