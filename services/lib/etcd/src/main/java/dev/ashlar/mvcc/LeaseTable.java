@@ -130,7 +130,7 @@ public final class LeaseTable {
 
     /** Visits leases while the visitor returns true, in order of expiry, as etcd lists them. */
     void forEach(LongPredicate visitor) throws IOException {
-        table.scan(
+        table.scanLazily(
                 rows.expiry(0, 0),
                 rows.expiry(Long.MAX_VALUE, 0),
                 (row, value) -> visitor.test(RowKeys.lastNumber(row)));

@@ -1,5 +1,6 @@
 package dev.ashlar.store.api;
 
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -72,6 +73,7 @@ public final class BodyReader {
     private static final int PROGRESS_DIVISOR = 512;
 
     private static final long NO_TIMER = -1;
+    private static final byte[] NOTHING = {};
 
     private final Vertx vertx;
     private final int valueBytesMax;
@@ -129,9 +131,10 @@ public final class BodyReader {
         private final Consumer<byte[]> whole;
         private final Consumer<ApiException> refused;
         private Reservation memory;
-        /** The bytes received so far. Null before the first byte and after the end of the body. */
-        private Buffer buffer;
+        /** Begins with the bytes received so far. A body of known length fills it, and is passed on without a copy. */
+        private byte[] buffer = NOTHING;
 
+        private int received;
         private int length;
         private long receivedAtProgress;
         private long paceTimer = NO_TIMER;
@@ -170,7 +173,7 @@ public final class BodyReader {
         private void await(long amount, Consumer<Reservation> granted) {
             Account account = ConnectionMemory.of(request).account();
             Optional<Reservation> readAhead = account.tryReserveQueued(
-                    length == 0 ? 2L * received() + READ_AHEAD_BYTES : Math.min(length, READ_AHEAD_BYTES));
+                    length == 0 ? 2L * received + READ_AHEAD_BYTES : Math.min(length, READ_AHEAD_BYTES));
             if (readAhead.isEmpty()) {
                 stop(MemoryWait.refusal());
                 return;
@@ -202,19 +205,15 @@ public final class BodyReader {
             request.endHandler(end -> end());
         }
 
-        private int received() {
-            return buffer == null ? 0 : buffer.length();
-        }
-
         private void watchPace() {
-            int before = received();
+            int before = received;
             paceTimer = vertx.setTimer(PACE_MS, fired -> {
-                if (received() - before >= PACE_BYTES) {
+                if (received - before >= PACE_BYTES) {
                     watchPace();
                 } else {
                     isSlow = true;
-                    buffer = buffer == null ? null : Buffer.buffer(received()).appendBuffer(buffer);
-                    memory.resize((long) copies * received());
+                    buffer = Arrays.copyOf(buffer, received);
+                    memory.resize((long) copies * received);
                 }
             });
         }
@@ -251,9 +250,9 @@ public final class BodyReader {
             if (isOver) {
                 return;
             }
-            long received = (long) received() + chunk.length();
-            long missing = copies * received - memory.amount();
-            if (received > bytesMax) {
+            long total = (long) received + chunk.length();
+            long missing = copies * total - memory.amount();
+            if (total > bytesMax) {
                 stop(tooLarge());
             } else if (missing <= 0 || memory.tryGrow(missing)) {
                 append(chunk);
@@ -264,22 +263,27 @@ public final class BodyReader {
         }
 
         private void append(Buffer chunk) {
-            if (buffer == null && chunk.length() == length) {
-                buffer = chunk;
+            int total = received + chunk.length();
+            if (total > buffer.length) {
+                long doubled = Math.min(2L * buffer.length, length == 0 ? bytesMax : length);
+                buffer = Arrays.copyOf(buffer, (int) Math.max(total, isSlow || length == 0 ? doubled : length));
+            }
+            chunk.getBytes(buffer, received);
+            received = total;
+            if (chunk.length() == length) {
                 return;
             }
-            buffer = (buffer == null ? Buffer.buffer(isSlow ? 0 : length) : buffer).appendBuffer(chunk);
             if (!isEvictable) {
                 evictWhenStalled();
-            } else if (received() - receivedAtProgress > receivedAtProgress / PROGRESS_DIVISOR) {
-                receivedAtProgress = received();
+            } else if (received - receivedAtProgress > receivedAtProgress / PROGRESS_DIVISOR) {
+                receivedAtProgress = received;
                 memory.progressed();
             }
         }
 
         private void end() {
             if (!isOver) {
-                byte[] bytes = buffer == null ? new byte[0] : buffer.getBytes();
+                byte[] bytes = received == buffer.length ? buffer : Arrays.copyOf(buffer, received);
                 drop();
                 if (isEvictable) {
                     memory.keep();
@@ -301,7 +305,8 @@ public final class BodyReader {
 
         private void drop() {
             isOver = true;
-            buffer = null;
+            buffer = NOTHING;
+            received = 0;
             if (paceTimer != NO_TIMER) {
                 vertx.cancelTimer(paceTimer);
             }
