@@ -33,7 +33,7 @@ public interface KeyReader {
     /** Runs a transaction that changes nothing, on the keys at one moment. */
     KvResult read(KvCommand.Txn txn) throws IOException;
 
-    /** Reads the latest changes of a key or a prefix, which may take some 100 ms. */
+    /** Reads the latest changes of a key or a prefix. A search of the whole history may take some 100 ms. */
     KeyHistory changes(KeyHistory.Query query) throws IOException;
 
     /**
