@@ -290,6 +290,19 @@ class KeyTableTest {
     }
 
     @Test
+    void aLeaseHasItsTimeLeftByTheLastEntry() throws IOException {
+        long lease = 4_711;
+        assertThat(kv.shard.reader().leaseLeftMs(0, lease)).isZero();
+        kv.etcd(command().setLeaseGrant(LeaseGrantRequest.newBuilder().setID(lease).setTTL(9)));
+
+        kv.nowMs += 2_000;
+        kv.one(KvFixture.put("key", "value"));
+
+        assertThat(kv.shard.reader().leaseLeftMs(0, lease)).isEqualTo(7_000);
+        assertThat(kv.shard.reader().leaseLeftMs(1, lease)).isZero();
+    }
+
+    @Test
     void aTableOfItsOwnKeepsVersionsOnlyForTheHistory() throws IOException {
         try (KvFixture own = new KvFixture(KvFixture.Rules.OWN_TABLE)) {
             own.etcd(command().setPut(put("key", 1)));
