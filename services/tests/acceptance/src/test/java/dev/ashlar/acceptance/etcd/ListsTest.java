@@ -258,7 +258,8 @@ class ListsTest {
 
             assertThat(ashlar(0, "ls", "app/")).contains("app/large");
             assertThat(ashlar(0, "ls", "app/", "--count").strip()).isEqualTo("2");
-            assertThat(ashlar(0, "export", "app/").contains("app/large")).isTrue();
+            assertThat(ashlar(3, "export", "app/")).contains("app/large has 1200000 bytes", "--skip");
+            assertThat(ashlar(0, "export", "app/", "--skip")).contains("app/small", "left out 1 value above 1 MiB");
             assertThat(ashlar(1, "diff", folder, "app/", "--prefix", "app/")).contains("app/large");
             assertThat(ashlar(0, "import", folder, "--prefix", "app/", "--prune"))
                     .contains("deleted 1");
