@@ -3,6 +3,7 @@ package dev.ashlar.store.kv;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 import dev.ashlar.store.keyspace.KeyspaceReader;
 import dev.ashlar.store.kv.command.KeyspaceRef;
@@ -34,6 +35,12 @@ public interface KvReader extends KeyReader, KeyspaceReader {
      * single larger row.
      */
     HistoryRows history(long after, int bytesMax) throws IOException;
+
+    /**
+     * Searches about {@code bytesMax} bytes of the history after a revision, without values. Returns a revision from
+     * {@code after} to {@code to}, up to which no wanted key has changed.
+     */
+    long skipHistory(long after, long to, Predicate<String> wanted, int bytesMax) throws IOException;
 
     /** Revision of the oldest event in the history; 0 when there is none. */
     long historyFirst();

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.LongUnaryOperator;
@@ -260,6 +261,14 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
         return after >= visibleRevision
                 ? new HistoryRows(List.of(), visibleRevision, false)
                 : database.walk(iterator -> History.read(iterator, after, bytesMax));
+    }
+
+    @Override
+    public long skipHistory(long after, long to, Predicate<String> wanted, int bytesMax) throws IOException {
+        long last = Math.min(to, visibleRevision);
+        return after >= last || visibleHistoryFirst == 0 || after + 1 < visibleHistoryFirst
+                ? after
+                : database.walk(iterator -> History.skip(iterator, after, last, wanted, bytesMax));
     }
 
     @Override

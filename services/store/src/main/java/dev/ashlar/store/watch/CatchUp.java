@@ -37,6 +37,8 @@ final class CatchUp {
     private static final long UNSENT_BYTES_FOR_MORE = 256 << 10;
     /** Maximum size of one read, unless a single row is larger. */
     private static final int READ_BYTES_MAX = 128 << 10;
+    /** Each watch skips alone, so more watches than this do better with the pages that they share. */
+    private static final int SKIPPING_WATCHES_MAX = 3;
     /** Time after which the feed continues. Watches that had no turn by then are first in the next run. */
     private static final long RUN_NANOS_MAX = 20_000_000;
     /** Time without progress after which a client counts as gone. */
@@ -266,11 +268,32 @@ final class CatchUp {
             return false;
         }
         try {
-            Optional<HistoryRows> rows = tailer.recent(shard, after).or(() -> readRows(subscription, shard, after));
+            Optional<HistoryRows> recent = tailer.recent(shard, after);
+            if (recent.isEmpty() && skip(subscription, shard, part)) {
+                return false;
+            }
+            Optional<HistoryRows> rows = recent.or(() -> readRows(subscription, shard, after));
             return rows.isPresent() && take(subscription, shard, rows.get(), part);
         } catch (CompletionException | IOException notNow) {
             return false;
         }
+    }
+
+    /** Passes over the events of other keys without their values. Returns whether the watch has advanced. */
+    private boolean skip(Subscription subscription, int shard, Part part) throws IOException {
+        if (behind.size() > SKIPPING_WATCHES_MAX || subscription.reading != null) {
+            return false;
+        }
+        long after = part.position[shard];
+        long passed = source.skip(shard, after, tailer.positions()[shard], subscription.filter, READ_BYTES_MAX);
+        if (passed == after) {
+            return false;
+        }
+        open(subscription);
+        part.position[shard] = passed;
+        part.readBytes += READ_BYTES_MAX;
+        part.advanced = true;
+        return true;
     }
 
     /** Reads rows from the local replica, or from another store: for one shard at a time, in turn. */

@@ -124,6 +124,12 @@ public class RowSource {
         return rows;
     }
 
+    /** A revision from {@code after} to {@code to} up to which a filter has no events; {@code after} without a replica. */
+    long skip(int shard, long after, long to, Filter filter, int bytesMax) throws IOException {
+        Optional<Replica> local = local(shard);
+        return local.isEmpty() ? after : local.get().kv().skipHistory(after, to, filter::matches, bytesMax);
+    }
+
     /** Path of the endpoint at which stores read each other's history. */
     public static String path(int shard) {
         return "/internal/v1/shards/" + shard + "/history";

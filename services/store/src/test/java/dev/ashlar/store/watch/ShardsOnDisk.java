@@ -40,6 +40,8 @@ final class ShardsOnDisk extends RowSource implements AutoCloseable {
     volatile boolean busy;
     /** Whether answers take a while, as from another store. */
     volatile boolean far;
+    /** Whether a watch can skip the events of other keys, as in a local replica. */
+    volatile boolean skips;
 
     ShardsOnDisk(int count) throws IOException {
         super(null, null, null, null, null, null);
@@ -85,6 +87,11 @@ final class ShardsOnDisk extends RowSource implements AutoCloseable {
         } catch (IOException unreadable) {
             return CompletableFuture.failedFuture(unreadable);
         }
+    }
+
+    @Override
+    long skip(int shard, long after, long to, Filter filter, int bytesMax) throws IOException {
+        return skips ? shards.get(shard).reader().skipHistory(after, to, filter::matches, bytesMax) : after;
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 import org.rocksdb.RocksIterator;
 
@@ -375,6 +376,44 @@ public final class History {
             events.skipBlock();
         }
         return referred + events.position() - from;
+    }
+
+    /**
+     * Passes over rows without a put or a deletion of a wanted key, and reads no values. Stops after {@code bytesMax} bytes, and
+     * before any row that {@link #read} must judge. Any thread may call this.
+     *
+     * @param to last revision of interest, which the history must have
+     * @return a revision from {@code after} to {@code to}, up to which no event after {@code after} is wanted
+     */
+    public static long skip(RocksIterator iterator, long after, long to, Predicate<String> wanted, int bytesMax)
+            throws IOException {
+        byte[] header = new byte[HEADER_BYTES];
+        List<String> keys = new ArrayList<>();
+        Optional<Consumer<String>> collect = Optional.of(keys::add);
+        long passed = after;
+        iterator.seekForPrev(Rows.history(after + 1));
+        for (long bytes = 0; bytes < bytesMax && at(iterator); iterator.next()) {
+            int size = iterator.value(header);
+            if (size > bytesMax) {
+                break;
+            }
+            ByteReader events = new ByteReader(iterator.value(), 0, size);
+            RowMeta row = meta(iterator.key(), events, size);
+            long last = row.first() + row.count() - 1;
+            keys.clear();
+            for (long i = 0; i < row.count() && !events.bad(); i++) {
+                skipEvent(events, collect);
+            }
+            if (events.bad() || row.first() > passed + 1 || last <= passed || keys.stream().anyMatch(wanted)) {
+                break;
+            }
+            if (last >= to) {
+                return to;
+            }
+            passed = last;
+            bytes += size;
+        }
+        return passed;
     }
 
     /** Row whose events are still to be read. */
