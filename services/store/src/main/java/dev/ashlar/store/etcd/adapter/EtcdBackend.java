@@ -52,6 +52,9 @@ public final class EtcdBackend implements Backend {
     /** Name of the backend for {@linkplain #isGuest guests}. It asks the keyspace {@code default} whether there is a leader. */
     static final String GUEST = "";
 
+    /** Longest time that a new watch waits to share the request for the leader's revision with other watches. */
+    private static final long WATCH_BATCH_MS = 5;
+
     private static final RangeRequest ANY_READ = RangeRequest.newBuilder()
             .setKey(ByteString.copyFrom(new byte[1]))
             .setCountOnly(true)
@@ -81,6 +84,7 @@ public final class EtcdBackend implements Backend {
     private final LocalKeyspaces local;
     private final ChangeFeed feed;
     private final ChangePages pages;
+    private final SharedRequest<Long> watchStart = new SharedRequest<>(this::confirmWatchStart, WATCH_BATCH_MS);
     private final Snapshots snapshots;
     private final ThisStore store;
     private final Permissions permissions;
@@ -302,6 +306,10 @@ public final class EtcdBackend implements Backend {
 
     @Override
     public Future<Long> readyToWatch() {
+        return watchStart.send();
+    }
+
+    private Future<Long> confirmWatchStart() {
         return position().compose(told -> {
             long newest = told.getHeader().getRevision();
             long index = told.getRaftAppliedIndex();
