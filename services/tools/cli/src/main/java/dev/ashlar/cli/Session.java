@@ -307,7 +307,9 @@ public final class Session implements AutoCloseable {
 
     /** Opens a stream of server-sent events. If the connected store fails, the stream resumes on another store. */
     public EventStream events(String path) {
-        return new EventStream(connection(endpoints()), path);
+        Connection connection = connection(endpoints());
+        return new EventStream(
+                new SharedHttp(connection, Optional.of(http(connection))), connection, path, connection.timeout());
     }
 
     /**
