@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import dev.ashlar.etcd.proto.Cleaning;
 import dev.ashlar.etcd.proto.CompactionRequest;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
+import dev.ashlar.etcd.proto.HashResponse;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
@@ -173,6 +175,22 @@ class PageReadTest {
         scannedRows = 0;
         assertThat(list(counts, request).getCount()).isEqualTo(2);
         assertThat(scannedRows).isLessThan(KEYS / 5);
+    }
+
+    @Test
+    void theHashIsThatOfAllKeysWithTheirValuesOverSeveralParts() throws IOException {
+        for (int i = 0; i < 3_000; i++) {
+            put(ByteString.copyFromUtf8("key" + i), i % 1_500);
+        }
+        CRC32C expected = new CRC32C();
+        expected.update(1);
+        ((RangeResponse) Keyspace.view(table, 0).range(all().build()).answer())
+                .getKvsList()
+                .forEach(kv -> expected.update(kv.toByteArray()));
+
+        HashResponse hash = (HashResponse) Keyspace.view(table, 0).hash().answer();
+
+        assertThat(hash.getHash()).isEqualTo((int) expected.getValue());
     }
 
     private static RequestOp.Builder putStep(String key) {
