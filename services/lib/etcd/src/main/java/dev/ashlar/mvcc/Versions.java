@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
@@ -40,6 +41,9 @@ public final class Versions {
      */
     private static final int STEPS_IN_KEY_MAX = 16;
 
+    /** Keys that {@link #newestOf} reads at once. Their versions take little more than a mebibyte. */
+    private static final int BATCH_KEYS_MAX = 1_024;
+
     /** Version of a key. */
     public record Found(ByteString key, KeyVersion version) {}
 
@@ -68,6 +72,29 @@ public final class Versions {
     public Optional<KeyVersion> newest(ByteString key) throws IOException {
         Optional<byte[]> row = table.get(rows.newest(key));
         return row.isEmpty() ? Optional.empty() : Optional.of(version(row.get()));
+    }
+
+    /** Receiver of the newest version of the key at a position in a list. May change that key, but no other. */
+    interface Listed {
+        void visit(int position, Optional<KeyVersion> newest) throws IOException;
+    }
+
+    /** Visits what {@link #newest(ByteString)} returns for each key. Ascending keys are read together. */
+    void newestOf(List<ByteString> keys, Listed visitor) throws IOException {
+        for (int position = 0; position < keys.size(); ) {
+            List<byte[]> batch = new ArrayList<>();
+            for (ByteString key : keys.subList(position, Math.min(keys.size(), position + BATCH_KEYS_MAX))) {
+                byte[] row = rows.newest(key);
+                // A key that comes twice must be read again after its first visit.
+                if (!batch.isEmpty() && Arrays.compareUnsigned(batch.getLast(), row) >= 0) {
+                    break;
+                }
+                batch.add(row);
+            }
+            for (Optional<byte[]> row : table.getAll(batch)) {
+                visitor.visit(position++, row.isEmpty() ? Optional.empty() : Optional.of(version(row.get())));
+            }
+        }
     }
 
     /** The version that a change has made; empty when a compaction has deleted it. */
@@ -216,6 +243,11 @@ public final class Versions {
         return keys[0];
     }
 
+    /** As {@link CountChange#keysAt}. */
+    OptionalLong countFrom(RangeCounts.Counted earlier, long revision) throws IOException {
+        return CountChange.keysAt(revision, earlier, table, rows);
+    }
+
     /** Keys that exist in a range, without the copies of their values. */
     public List<Found> newestIn(KeyRange range) throws IOException {
         List<Found> found = new ArrayList<>();
@@ -253,6 +285,13 @@ public final class Versions {
      *     {@link Long#MAX_VALUE}: the number of rows that it visits is part of the data format
      */
     void at(long revision, KeyRange range, long wantedKeys, Visitor visitor) throws IOException {
+        if (range.isOneKey() && !budget.isForCommands()) {
+            Optional<KeyVersion> unchanged = newest(range.key()).filter(newest -> newest.getModRevision() <= revision);
+            if (unchanged.isPresent()) {
+                visitor.visit(new Found(range.key(), unchanged.get()));
+                return;
+            }
+        }
         Optional<KeyRange> rest = Optional.of(range).filter(keys -> !keys.isEmpty());
         while (rest.isPresent()) {
             Window window = new Window(revision, rest.get(), Math.max(WINDOW_KEYS_MIN, wantedKeys));

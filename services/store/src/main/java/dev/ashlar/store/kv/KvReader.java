@@ -3,6 +3,7 @@ package dev.ashlar.store.kv;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 import dev.ashlar.store.keyspace.KeyspaceReader;
 import dev.ashlar.store.kv.command.KeyspaceRef;
@@ -35,6 +36,12 @@ public interface KvReader extends KeyReader, KeyspaceReader {
      */
     HistoryRows history(long after, int bytesMax) throws IOException;
 
+    /**
+     * Searches about {@code bytesMax} bytes of the history after a revision, without values. Returns a revision from
+     * {@code after} to {@code to}, up to which no wanted key has changed.
+     */
+    long skipHistory(long after, long to, Predicate<String> wanted, int bytesMax) throws IOException;
+
     /** Revision of the oldest event in the history; 0 when there is none. */
     long historyFirst();
 
@@ -46,6 +53,9 @@ public interface KvReader extends KeyReader, KeyspaceReader {
 
     /** Time of the shard in milliseconds since 1970, as readers can see it; 0 before the first command. */
     long timeMs();
+
+    /** Time from {@link #timeMs} to the expiry of a lease; 0 if the lease does not exist. */
+    long leaseLeftMs(int keyspace, long lease) throws IOException;
 
     /**
      * Returns the expiries that a leader proposes at {@code nowMs}: those of expired keys and locks, the earliest

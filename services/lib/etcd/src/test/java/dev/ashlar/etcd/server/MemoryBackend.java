@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -35,7 +35,6 @@ import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.MemberListResponse;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
-import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
 import dev.ashlar.etcd.proto.StatusResponse;
 import dev.ashlar.mvcc.Applied;
@@ -60,8 +59,11 @@ final class MemoryBackend implements Backend {
     private volatile long bytesWhenDefragmented = -1;
     private final AtomicInteger asked = new AtomicInteger();
     private volatile Future<Void> answersWaitFor = Future.succeededFuture();
+    private volatile Function<ChangeQuery, Future<Changes>> reader = this::read;
     private volatile boolean isTokenRemoved;
     private volatile long quotaBytes;
+    private volatile long listBytesMax = Long.MAX_VALUE;
+    private volatile Runnable afterPart = () -> {};
     private volatile boolean hasMajority = true;
 
     private volatile boolean hasLeader = true;
@@ -76,7 +78,7 @@ final class MemoryBackend implements Backend {
 
     MemoryBackend(Budget budget) throws IOException {
         load = EtcdLoad.ofStore(budget).ofKeyspace(0);
-        pages = new ChangePages(load, this::read);
+        pages = new ChangePages(load, query -> reader.apply(query), this::revision, this::listen);
         keyspace = MvccKeyspace.open(table, 0);
     }
 
@@ -125,6 +127,9 @@ final class MemoryBackend implements Backend {
         }
         try {
             Applied applied = run(request);
+            if (applied.encodedKvs().size() > listBytesMax) {
+                throw EtcdError.ANSWER_TOO_LARGE.exception();
+            }
             asked.incrementAndGet();
             return answersWaitFor.map(Answers.encode(header(applied.revision()), applied));
         } catch (EtcdException refused) {
@@ -133,18 +138,26 @@ final class MemoryBackend implements Backend {
     }
 
     @Override
-    public Future<RangeResponse> part(RangeRequest request, Caller caller) {
+    public Future<ByteString> part(RangeRequest request, Caller caller) {
         synchronized (keyspace) {
             try {
                 Applied part = Keyspace.view(table, 0).part(request);
-                return Future.succeededFuture(
-                        RangeResponse.parseFrom(Answers.encode(header(part.revision()), part.answer())));
-            } catch (InvalidProtocolBufferException impossible) {
-                throw new UncheckedIOException(impossible);
+                afterPart.run();
+                return Future.succeededFuture(Answers.encode(header(part.revision()), part));
             } catch (IOException | EtcdException refused) {
                 return Future.failedFuture(refused);
             }
         }
+    }
+
+    /** Refuses larger ranges, as a store with a small heap does. */
+    void limitLists(long bytes) {
+        listBytesMax = bytes;
+    }
+
+    /** Has a task run after each part of a range was read. */
+    void afterPart(Runnable task) {
+        afterPart = task;
     }
 
     /** Writes the values of the first keys, one after the other. */
@@ -184,6 +197,11 @@ final class MemoryBackend implements Backend {
     }
 
     /** The cleaning takes a step after each call, as if a leader proposed them meanwhile. */
+    @Override
+    public long leaseLeftMs(long lease) {
+        return 0;
+    }
+
     @Override
     public boolean isCleaning() {
         synchronized (keyspace) {
@@ -264,10 +282,27 @@ final class MemoryBackend implements Backend {
             if (failsNextRead.getAndSet(false)) {
                 throw EtcdError.NO_LEADER.exception();
             }
-            synchronized (keyspace) {
-                return keyspace.changes(query);
-            }
+            return changes(query);
         });
+    }
+
+    Changes changes(ChangeQuery query) {
+        synchronized (keyspace) {
+            try {
+                return keyspace.changes(query);
+            } catch (IOException impossible) {
+                throw new UncheckedIOException(impossible);
+            }
+        }
+    }
+
+    /** Replaces the source from which watches read their pages. */
+    void readBy(Function<ChangeQuery, Future<Changes>> source) {
+        reader = source;
+    }
+
+    int listeners() {
+        return listeners.size();
     }
 
     @Override
@@ -314,8 +349,7 @@ final class MemoryBackend implements Backend {
         readsWaitFor.complete(null);
     }
 
-    @Override
-    public Runnable listen(Runnable task) {
+    private Runnable listen(Runnable task) {
         listeners.add(task);
         return () -> listeners.remove(task);
     }

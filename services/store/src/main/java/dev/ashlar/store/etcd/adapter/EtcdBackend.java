@@ -1,5 +1,6 @@
 package dev.ashlar.store.etcd.adapter;
 
+import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Optional;
@@ -30,7 +31,6 @@ import dev.ashlar.etcd.proto.LeaseTimeToLiveRequest;
 import dev.ashlar.etcd.proto.LeaseTimeToLiveResponse;
 import dev.ashlar.etcd.proto.MemberListResponse;
 import dev.ashlar.etcd.proto.RangeRequest;
-import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
 import dev.ashlar.etcd.proto.SnapshotRequest;
 import dev.ashlar.etcd.proto.StatusResponse;
@@ -51,6 +51,9 @@ import dev.ashlar.store.replica.Replica;
 public final class EtcdBackend implements Backend {
     /** Name of the backend for {@linkplain #isGuest guests}. It asks the keyspace {@code default} whether there is a leader. */
     static final String GUEST = "";
+
+    /** Longest time that a new watch waits to share the request for the leader's revision with other watches. */
+    private static final long WATCH_BATCH_MS = 5;
 
     private static final RangeRequest ANY_READ = RangeRequest.newBuilder()
             .setKey(ByteString.copyFrom(new byte[1]))
@@ -81,6 +84,7 @@ public final class EtcdBackend implements Backend {
     private final LocalKeyspaces local;
     private final ChangeFeed feed;
     private final ChangePages pages;
+    private final SharedRequest<Long> watchStart = new SharedRequest<>(this::confirmWatchStart, WATCH_BATCH_MS);
     private final Snapshots snapshots;
     private final ThisStore store;
     private final Permissions permissions;
@@ -107,7 +111,8 @@ public final class EtcdBackend implements Backend {
         this.leader = leader;
         this.local = local;
         this.feed = feed;
-        this.pages = new ChangePages(load, query -> feed.read(number, query));
+        this.pages = new ChangePages(
+                load, query -> feed.read(number, query), this::revision, task -> local.listen(number, task));
         this.snapshots = snapshots;
         this.store = store;
         this.permissions = permissions;
@@ -182,7 +187,7 @@ public final class EtcdBackend implements Backend {
     }
 
     @Override
-    public Future<RangeResponse> part(RangeRequest request, Caller caller) {
+    public Future<ByteString> part(RangeRequest request, Caller caller) {
         return askAs(caller, asker -> leader.part(number, request, asker));
     }
 
@@ -301,6 +306,10 @@ public final class EtcdBackend implements Backend {
 
     @Override
     public Future<Long> readyToWatch() {
+        return watchStart.send();
+    }
+
+    private Future<Long> confirmWatchStart() {
         return position().compose(told -> {
             long newest = told.getHeader().getRevision();
             long index = told.getRaftAppliedIndex();
@@ -343,11 +352,6 @@ public final class EtcdBackend implements Backend {
     }
 
     @Override
-    public Runnable listen(Runnable task) {
-        return local.listen(number, task);
-    }
-
-    @Override
     public ChangePages changes() {
         return pages;
     }
@@ -360,6 +364,16 @@ public final class EtcdBackend implements Backend {
             permit(caller, SnapshotRequest.getDefaultInstance());
             return snapshots.write(replica, number, out);
         });
+    }
+
+    @Override
+    public long leaseLeftMs(long lease) {
+        Optional<Replica> current = local.replica().filter(_ -> local.isSettled());
+        try {
+            return current.isEmpty() ? 0 : current.get().kv().leaseLeftMs(number, lease);
+        } catch (IOException replaced) {
+            return 0;
+        }
     }
 
     @Override

@@ -3,12 +3,14 @@ package dev.ashlar.store.kv.history;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 import org.rocksdb.RocksIterator;
 
@@ -68,12 +70,12 @@ public final class History {
     static final int PART_BYTES = 4 << 20;
 
     /** RocksDB cannot read from the middle of a row, so readers of large rows take turns. */
-    private static final Object LARGE_READ = new Object();
+    static final Object LARGE_READ = new Object();
     /** Limit for one read ahead. Rows are read whole, and the applying thread waits meanwhile. */
     private static final int LOOK_AHEAD_BYTES = 1 << 20;
 
     /** Maximum length of four varints. */
-    private static final int HEADER_BYTES = 40;
+    static final int HEADER_BYTES = 40;
 
     /** Kind of a put with a {@link ValueReference}, after those of {@link HistoryEvent.Kind}. */
     private static final int REFERENCE = 4;
@@ -255,14 +257,14 @@ public final class History {
     }
 
     /** Reads the beginning of a row of {@code size} bytes, up to its events. */
-    private static RowMeta meta(byte[] key, ByteReader in, int size) throws IOException {
+    static RowMeta meta(byte[] key, ByteReader in, int size) throws IOException {
         long timeMs = in.varint();
         long count = in.varint();
         long bytes = count == 0 ? in.varint() : size;
         return Rows.good(in, new RowMeta(Rows.historyFirst(key), count == 0 ? in.varint() : count, bytes, timeMs));
     }
 
-    private static boolean at(RocksIterator iterator) {
+    static boolean at(RocksIterator iterator) {
         return iterator.isValid() && iterator.key()[0] == Rows.HISTORY;
     }
 
@@ -272,9 +274,7 @@ public final class History {
      * Any thread may call this.
      */
     public static HistoryRows read(RocksIterator iterator, long after, int bytesMax) throws IOException {
-        iterator.seek(Rows.COUNTERS);
-        boolean counted = iterator.isValid() && java.util.Arrays.equals(iterator.key(), Rows.COUNTERS);
-        ShardCounters counters = counted ? ShardCounters.read(iterator.value()) : new ShardCounters();
+        ShardCounters counters = counters(iterator);
         List<HistoryRows.Row> rows = new ArrayList<>();
         if (after >= counters.revision) {
             return new HistoryRows(rows, counters.revision, false);
@@ -321,6 +321,12 @@ public final class History {
         return new HistoryRows(rows, counters.revision, false);
     }
 
+    static ShardCounters counters(RocksIterator iterator) throws IOException {
+        iterator.seek(Rows.COUNTERS);
+        boolean counted = iterator.isValid() && Arrays.equals(iterator.key(), Rows.COUNTERS);
+        return counted ? ShardCounters.read(iterator.value()) : new ShardCounters();
+    }
+
     /** Reads the events after a revision from the large row at the iterator, as a row of about {@link #PART_BYTES}. */
     private static HistoryRows.Row part(RocksIterator iterator, long after) throws IOException {
         synchronized (LARGE_READ) {
@@ -357,7 +363,7 @@ public final class History {
      *
      * @param keys gets the key of a put or a deletion
      */
-    private static long skipEvent(ByteReader events, Optional<Consumer<String>> keys) throws IOException {
+    static long skipEvent(ByteReader events, Optional<Consumer<String>> keys) throws IOException {
         int from = events.position();
         int kind = events.one();
         if (keys.isPresent() && (kind == REFERENCE || kind <= HistoryEvent.Kind.DELETE.ordinal())) {
@@ -372,8 +378,46 @@ public final class History {
         return referred + events.position() - from;
     }
 
+    /**
+     * Passes over rows without a put or a deletion of a wanted key, and reads no values. Stops after {@code bytesMax} bytes, and
+     * before any row that {@link #read} must judge. Any thread may call this.
+     *
+     * @param to last revision of interest, which the history must have
+     * @return a revision from {@code after} to {@code to}, up to which no event after {@code after} is wanted
+     */
+    public static long skip(RocksIterator iterator, long after, long to, Predicate<String> wanted, int bytesMax)
+            throws IOException {
+        byte[] header = new byte[HEADER_BYTES];
+        List<String> keys = new ArrayList<>();
+        Optional<Consumer<String>> collect = Optional.of(keys::add);
+        long passed = after;
+        iterator.seekForPrev(Rows.history(after + 1));
+        for (long bytes = 0; bytes < bytesMax && at(iterator); iterator.next()) {
+            int size = iterator.value(header);
+            if (size > bytesMax) {
+                break;
+            }
+            ByteReader events = new ByteReader(iterator.value(), 0, size);
+            RowMeta row = meta(iterator.key(), events, size);
+            long last = row.first() + row.count() - 1;
+            keys.clear();
+            for (long i = 0; i < row.count() && !events.bad(); i++) {
+                skipEvent(events, collect);
+            }
+            if (events.bad() || row.first() > passed + 1 || last <= passed || keys.stream().anyMatch(wanted)) {
+                break;
+            }
+            if (last >= to) {
+                return to;
+            }
+            passed = last;
+            bytes += size;
+        }
+        return passed;
+    }
+
     /** Row whose events are still to be read. */
-    private record StoredRow(RowMeta meta, ByteReader events) {
+    record StoredRow(RowMeta meta, ByteReader events) {
         /** The row as readers and other stores get it: each put with its whole item. */
         HistoryRows.Row withValues(ValueReference.Reader values, List<String> laterKeys) throws IOException {
             ByteWriter out = new ByteWriter((int) meta.bytes());
