@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
+import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupItem;
@@ -61,6 +62,14 @@ public final class Samples {
     /** A backup with one key, whose value is the cluster's ID. */
     public static byte[] backupOf(String clusterId, long createdMs) throws IOException {
         return backup(new BackupHeader(clusterId, createdMs, "0", 1), item("cluster", clusterId));
+    }
+
+    /** As {@link #backupOf(String, long)}, of a cluster that a Job has restored from a file. */
+    public static byte[] backupOf(String clusterId, long createdMs, String restoredFrom) throws IOException {
+        return backup(
+                new BackupHeader(clusterId, createdMs, "0", 1),
+                item(Contents.RESTORE_MARK, "done " + restoredFrom + ", 1 keys"),
+                item("cluster", clusterId));
     }
 
     /** A backup that lacks the keyspace {@code team-a}. */

@@ -67,12 +67,16 @@ public sealed interface Backup permits Contents, Checkpoint {
      * file of a cluster below data format 4 can have the mark of a restore that has begun.
      */
     default Optional<String> shortcoming() {
-        if (restoreMark()
-                .filter(state -> state.startsWith(ShardManifest.RESTORE_BEGUN))
-                .isPresent()) {
+        if (isPartlyRestored()) {
             return Optional.of("comes from a partly restored cluster");
         }
         return allKeys() > (restoreMark().isPresent() ? 1 : 0) ? Optional.empty() : Optional.of("has no keys");
+    }
+
+    default boolean isPartlyRestored() {
+        return restoreMark()
+                .filter(state -> state.startsWith(ShardManifest.RESTORE_BEGUN))
+                .isPresent();
     }
 
     /** What a partial backup lacks, as a predicate. */

@@ -49,6 +49,17 @@ public final class Origins {
         return false;
     }
 
+    /**
+     * Whether a backup would outrank another cluster's, although its own cluster was never restored. That cluster may have
+     * formed empty after a loss.
+     */
+    public static boolean isOfFreshStart(Backup backup, List<StoredBackup> backups) {
+        BackupHeader header = backup.header();
+        return backup.restoreMark().isEmpty()
+                && known(backups).stream()
+                        .anyMatch(other -> !other.isOf(header.clusterId()) && other.createdMs() < header.createdMs());
+    }
+
     /** The newest backup whose cluster is known. */
     public static Optional<StoredBackup> newest(List<StoredBackup> backups) {
         return known(backups).stream().findFirst();

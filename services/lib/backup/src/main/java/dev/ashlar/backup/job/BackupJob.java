@@ -33,13 +33,13 @@ import dev.ashlar.common.disk.FreeSpace;
  *       measure a backup without saving it. Only if that one is usable and can fit, delete the oldest backups and try
  *       again. Never delete the newest.
  *   <li>Discard a backup without keys: after a loss of data such backups would push out the good ones.
- *   <li>Delete all backups but the newest ones, and copy them to the bucket ({@link BucketCopies}).
+ *   <li>Delete all backups but the newest ones, and copy them to the bucket ({@link BucketCopies}). Only those of this
+ *       cluster and its {@link Predecessors} count.
  * </ol>
  *
- * <p>With {@code --before-restore}, the Job deletes and copies no backup, since the restore may need the oldest one. A
- * cluster without keys is then no failure.
+ * <p>With {@code --before-restore}, the Job deletes and copies no backup, since the restore may need the oldest one.
  *
- * <p>Exit codes: 0 success, 3 no backup, 4 a backup that was not copied.
+ * <p>Exit codes: 0 success or a cluster without keys, 3 no backup, 4 a backup that was not copied.
  */
 final class BackupJob {
     private static final int EXIT_NO = 3;
@@ -93,31 +93,31 @@ final class BackupJob {
             clusterId(stores).ifPresent(id -> stores.addHeader(ClusterHeader.NAME, id));
             backup = download(stores, part);
             if (backup.shortcoming().isPresent()) {
-                return withoutKeys();
+                return discard(backup);
             }
             Download.publish(part, file);
         } finally {
             Files.deleteIfExists(part);
         }
-        rememberPredecessors(backup.header().clusterId());
+        Predecessors lineage = Predecessors.of(backup, directory);
+        remember(lineage);
         long bytes = Files.size(file);
         report.saved(file);
         if (isBeforeRestore) {
             System.out.println("backup: " + file + ", " + bytes + " bytes, all older ones kept");
             return 0;
         }
-        System.out.println("backup: " + file + ", " + bytes + " bytes, " + deleteOld() + " older ones deleted");
-        return copy(backup.header().clusterId());
+        int deleted = deleteOld(lineage);
+        System.out.println("backup: " + file + ", " + bytes + " bytes, " + deleted + " older ones deleted");
+        return copy(lineage);
     }
 
     /** A failure, as on a full volume, must not stop the rotation that makes room. */
-    private void rememberPredecessors(String clusterId) {
+    private static void remember(Predecessors lineage) {
         try {
-            Predecessors.remember(directory, clusterId);
+            lineage.remember();
         } catch (IOException failed) {
-            System.out.println(
-                    "backup: the earlier clusters were not recorded, so their copies may stay in the bucket: "
-                            + failed);
+            System.out.println("backup: the earlier clusters were not recorded, so their backups may stay: " + failed);
         }
     }
 
@@ -154,7 +154,7 @@ final class BackupJob {
                 throw new IOException(
                         directory + " is full, and nothing is deleted before a restore: use a larger volume");
             }
-            if (backups().size() < 2) {
+            if (BucketCopies.rotated(StoredBackup.in(directory)).size() < 2) {
                 throw new IOException(
                         directory + " is full, and there is no older backup to delete: use a larger volume");
             }
@@ -163,7 +163,9 @@ final class BackupJob {
             if (trial.shortcoming().isPresent()) {
                 return trial;
             }
-            makeRoom(size.bytes - FreeSpace.of(directory) - (Files.exists(part) ? Files.size(part) : 0));
+            Predecessors lineage = Predecessors.of(trial, directory);
+            makeRoom(lineage, size.bytes - FreeSpace.of(directory) - (Files.exists(part) ? Files.size(part) : 0));
+            remember(lineage);
         }
     }
 
@@ -181,8 +183,8 @@ final class BackupJob {
     }
 
     /** Frees this much space by deleting the oldest backups, at least one. Deletes none if they do not suffice. */
-    private void makeRoom(long bytes) throws IOException {
-        List<Path> backups = backups();
+    private void makeRoom(Predecessors lineage, long bytes) throws IOException {
+        List<Path> backups = backups(lineage);
         int kept = backups.size();
         long missing = Math.max(1, bytes);
         while (missing > 0 && kept > 1) {
@@ -190,7 +192,8 @@ final class BackupJob {
         }
         if (missing > 0) {
             throw new IOException(directory + " is full, and would lack " + missing
-                    + " bytes even with only its newest backup: use a larger volume");
+                    + " bytes even with only this cluster's newest backup: use a larger volume, or delete the backups"
+                    + " of other clusters");
         }
         for (Path old : backups.subList(kept, backups.size()).reversed()) {
             Files.delete(old);
@@ -198,21 +201,20 @@ final class BackupJob {
         }
     }
 
-    /** Reports a backup without keys. That is a failure if earlier backups exist. */
-    private int withoutKeys() throws IOException {
-        int older = backups().size();
+    /** Reports a backup that is not saved. A cluster that nobody uses is no failure, but an unfinished restore is. */
+    private int discard(Backup backup) {
         report.noKeys();
-        System.out.println("backup: no backup was made: the cluster has no keys, or a restore is still running."
-                + " Older backups that were kept: " + older);
-        return older == 0 || isBeforeRestore ? 0 : EXIT_NO;
+        System.out.println("backup: no backup was made, and none was deleted: the new one "
+                + backup.shortcoming().orElseThrow());
+        return backup.isPartlyRestored() && !isBeforeRestore ? EXIT_NO : 0;
     }
 
-    private int copy(String clusterId) {
+    private int copy(Predecessors lineage) {
         try {
             Optional<Bucket> named = settings.bucket();
             if (named.isPresent()) {
                 try (Bucket bucket = named.get()) {
-                    BucketCopies.update(directory, clusterId, bucket, keptInBucket);
+                    BucketCopies.update(directory, lineage, bucket, keptInBucket);
                     report.copiedToBucket();
                 }
             }
@@ -241,8 +243,13 @@ final class BackupJob {
     }
 
     /** Deletes all backups but the newest ones, and returns their number. */
-    private int deleteOld() throws IOException {
-        List<Path> old = backups().stream().skip(keptInVolume).toList();
+    private int deleteOld(Predecessors lineage) throws IOException {
+        BucketCopies.report(
+                BucketCopies.rotated(StoredBackup.in(directory)).stream()
+                        .filter(backup -> !rotates(backup, lineage))
+                        .toList(),
+                backup -> directory.resolve(backup.name()).toString());
+        List<Path> old = backups(lineage).stream().skip(keptInVolume).toList();
         for (Path file : old) {
             Files.delete(file);
         }
@@ -250,10 +257,16 @@ final class BackupJob {
     }
 
     /** The backups that this Job rotates, newest first. */
-    private List<Path> backups() throws IOException {
+    private List<Path> backups(Predecessors lineage) throws IOException {
         return BucketCopies.rotated(StoredBackup.in(directory)).stream()
+                .filter(backup -> rotates(backup, lineage))
                 .map(backup -> directory.resolve(backup.name()))
                 .toList();
+    }
+
+    /** A readable file without a header is damaged. An unreadable one may be a good backup of any cluster. */
+    private boolean rotates(StoredBackup file, Predecessors lineage) {
+        return file.hasHeader() ? lineage.includes(file.clusterId()) : Files.isReadable(directory.resolve(file.name()));
     }
 
     /** A stream that counts its bytes. */

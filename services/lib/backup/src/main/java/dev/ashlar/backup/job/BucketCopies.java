@@ -3,12 +3,12 @@ package dev.ashlar.backup.job;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import dev.ashlar.backup.file.StoredBackup;
@@ -29,10 +29,9 @@ final class BucketCopies {
     private BucketCopies() {}
 
     /** Copies the backups that the bucket lacks, then deletes its oldest ones. */
-    static void update(Path directory, String clusterId, Bucket bucket, int keep) throws IOException {
+    static void update(Path directory, Predecessors lineage, Bucket bucket, int keep) throws IOException {
         List<StoredBackup> objects = bucket.list();
-        Set<String> clusters = new HashSet<>(Predecessors.ended(directory, clusterId, objects));
-        clusters.add(clusterId);
+        Set<String> clusters = lineage.rotatedIn(objects);
 
         List<Copy> copies = new ArrayList<>();
         List<StoredBackup> others = new ArrayList<>(rotated(objects));
@@ -49,7 +48,7 @@ final class BucketCopies {
         others.removeIf(object -> clusters.contains(object.clusterId()));
         copies.sort((one, other) -> StoredBackup.NEWEST_FIRST.compare(one.backup(), other.backup()));
 
-        report(others, bucket);
+        report(others, backup -> bucket.address(backup.name()));
         for (Copy copy : copies.stream().limit(keep).toList()) {
             if (copy.file().isPresent()) {
                 Path file = directory.resolve(copy.file().get().name());
@@ -95,13 +94,14 @@ final class BucketCopies {
                 + file.clusterId().replaceAll("[^0-9A-Za-z-]", "") + StoredBackup.SUFFIX;
     }
 
-    private static void report(List<StoredBackup> others, Bucket bucket) {
+    /** Names the backups that stay, which must be ordered newest first. */
+    static void report(List<StoredBackup> others, Function<StoredBackup, String> address) {
         Map<String, List<StoredBackup>> byCluster = others.stream()
                 .collect(Collectors.groupingBy(StoredBackup::clusterId, TreeMap::new, Collectors.toList()));
         byCluster.forEach((cluster, backups) -> System.out.println("backup: not rotated: " + backups.size()
                 + (backups.size() == 1 ? " backup" : " backups")
                 + (cluster.isEmpty() ? " whose cluster cannot be read" : " of the other cluster " + cluster)
-                + ", the newest is " + bucket.address(backups.getFirst().name())
+                + ", the newest is " + address.apply(backups.getFirst())
                 + ". Give each cluster its own prefix, and delete backups that nobody needs"));
     }
 

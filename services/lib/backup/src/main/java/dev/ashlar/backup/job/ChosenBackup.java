@@ -40,23 +40,26 @@ record ChosenBackup(Path file, Backup contents) {
         List<StoredBackup> backups = Stream.concat(files.stream(), usable)
                 .sorted(StoredBackup.NEWEST_FIRST)
                 .toList();
+        // A name that both places have means the file in the volume.
+        List<StoredBackup> named = backups.stream()
+                .filter(backup -> files.contains(backup) || !Files.exists(directory.resolve(backup.name())))
+                .toList();
+        String choices = ", so nothing was restored. Set restoreFrom to the right one, or name it to `rollout restore`."
+                + " The newest are "
+                + Origins.choices(
+                        named, backup -> directory.resolve(backup.name()).toString());
         // Before any download, which would make another cluster's backup the newest one in the volume.
         if (Origins.areInterleaved(backups) || !haveOneHistory(files, objects)) {
-            // A name that both places have means the file in the volume.
-            List<StoredBackup> named = backups.stream()
-                    .filter(backup -> files.contains(backup) || !Files.exists(directory.resolve(backup.name())))
-                    .toList();
-            throw new RefusedException(
-                    "the backups belong to several clusters, so nothing was restored. Set restoreFrom"
-                            + " to the right one. The newest are "
-                            + Origins.choices(
-                                    named,
-                                    backup -> directory.resolve(backup.name()).toString()));
+            throw new RefusedException("the backups belong to several clusters" + choices);
         }
         Set<String> tried = new HashSet<>();
         for (StoredBackup backup : backups) {
             if (!backup.isBeforeRestore() && tried.add(backup.name())) {
                 Optional<ChosenBackup> chosen = candidate(backup, directory, bucket);
+                if (chosen.isPresent() && Origins.isOfFreshStart(chosen.get().contents, backups)) {
+                    throw new RefusedException("the newest backup is of a cluster that began empty, and an earlier"
+                            + " cluster has backups too" + choices);
+                }
                 if (chosen.isPresent()) {
                     return chosen;
                 }

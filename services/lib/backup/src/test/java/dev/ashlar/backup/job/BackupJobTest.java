@@ -183,6 +183,26 @@ class BackupJobTest {
         }
     }
 
+    @Test
+    void fullVolumeLosesNoBackupOfAnotherCluster() throws Exception {
+        Assumptions.assumeTrue(
+                mount("mount", "-t", "tmpfs", "-o", "size=512k", "tmpfs", directory.toString()),
+                "needs the right to mount a tmpfs");
+        try {
+            for (int time = 1; time <= 3; time++) {
+                byte[] lost = Arrays.copyOf(Samples.backupOf("lost", time), 150_000);
+                Files.write(directory.resolve("ashlar-" + time + ".backup"), lost);
+            }
+            backup = Samples.backup(4, item("a", "x".repeat(200_000)));
+
+            assertThat(run("admin", "7")).isEqualTo(3);
+
+            assertThat(files()).containsExactly("ashlar-1.backup", "ashlar-2.backup", "ashlar-3.backup");
+        } finally {
+            assertThat(mount("umount", directory.toString())).isTrue();
+        }
+    }
+
     /** Regression: after a loss of all data, nightly backups of the new, empty cluster pushed out the good ones. */
     @Test
     void clusterWithoutKeysReplacesNoBackup() throws IOException {
@@ -190,7 +210,7 @@ class BackupJobTest {
         assertThat(run("admin", "1")).as("a new cluster").isZero();
         assertThat(files()).isEmpty();
         Files.writeString(directory.resolve("ashlar-2021.backup"), "old");
-        assertThat(run("admin", "1")).as("it has held keys").isEqualTo(3);
+        assertThat(run("admin", "1")).as("it has held keys").isZero();
         backup = Samples.backup(item("a", "1"), item(Contents.RESTORE_MARK, "begun ashlar-2021.backup"));
         assertThat(run("admin", "1")).as("it is being filled").isEqualTo(3);
         assertThat(files()).containsExactly("ashlar-2021.backup");

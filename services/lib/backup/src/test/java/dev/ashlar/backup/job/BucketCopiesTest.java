@@ -1,5 +1,6 @@
 package dev.ashlar.backup.job;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.backup.FakeS3;
 import dev.ashlar.backup.Samples;
+import dev.ashlar.backup.file.Backup;
 import dev.ashlar.backup.s3.Bucket;
 
 import static dev.ashlar.backup.Samples.backup;
@@ -120,7 +122,8 @@ class BucketCopiesTest {
             Files.write(volume.resolve("ashlar-" + time + ".backup"), backup(time));
         }
         try (Bucket bucket = new JobSettings(s3.settings()).bucket().orElseThrow()) {
-            BucketCopies.update(volume, "c-1", bucket, keep);
+            Backup made = Backup.verify(new ByteArrayInputStream(backup(0)), Samples.silent());
+            BucketCopies.update(volume, Predecessors.of(made, volume), bucket, keep);
         }
     }
 

@@ -30,7 +30,10 @@ import dev.ashlar.common.backup.BackupReader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The Jobs with backups of several clusters. {@code a3} is the backup that cluster {@code a} has made at time 3. */
+/**
+ * The Jobs with backups of several clusters. {@code a3} is the backup that cluster {@code a} has made at time 3, and
+ * {@code b4<a3} one of a cluster that was restored from that file.
+ */
 class SharedPrefixTest {
     private static final String FOLDER = "team a/";
 
@@ -50,17 +53,19 @@ class SharedPrefixTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-            # situation                              | volume | bucket      | new | bucket with a limit of 2
-            another cluster                          | b4     | a1 a2 a3 b4 | b5  | a1 a2 a3 b4 b5
-            own copies beside those of a stranger     | b3     | b1 a2 b3 a4 | b5  | a2 b3 a4 b5
-            a predecessor                            | a2 a3  | a1 a2 a3    | b4  | a3 b4
-            two predecessors                         | a1 b2  | a1 b2       | c3  | b2 c3
-            the last backup of a was never copied    | a1 a2  | a1          | b3  | a2 b3
-            the source of a rehearsal still runs     | a2 b3  | a1 a2 b3 a4 | b5  | a1 a2 b3 a4 b5
-            the source has run beyond the volume     | a1     | a1 a2 a3    | b4  | a1 a2 a3 b4
-            the volume has a foreign backup          | b1 a3  | b1 a2 a3    | b4  | b1 a2 a3 b4
-            a file that its cluster has rotated      | a1     | a2 a3       | b4  | a2 a3 b4
-            a predecessor that only the bucket shows | b2     | a1 b2       | c3  | a1 b2 c3
+            # situation                              | volume   | bucket      | new   | bucket with a limit of 2
+            another cluster                          | b4       | a1 a2 a3 b4 | b5    | a1 a2 a3 b4 b5
+            own copies beside those of a stranger    | b3       | b1 a2 b3 a4 | b5    | a2 b3 a4 b5
+            a predecessor                            | a2 a3    | a1 a2 a3    | b4<a3 | a3 b4
+            a restore of an older backup             | a2 a3    | a1 a2 a3    | b4<a2 | a3 b4
+            a cluster that began empty               | a2 a3    | a1 a2 a3    | b4    | a1 a2 a3 b4
+            one of two was restored                  | a1 b2    | a1 b2       | c3<b2 | a1 b2 c3
+            the last backup of a was never copied    | a1 a2    | a1          | b3<a2 | a2 b3
+            the source of a rehearsal still runs     | a2 b3<a2 | a1 a2 b3 a4 | b5<a2 | a1 a2 b3 a4 b5
+            the source has run beyond the volume     | a1       | a1 a2 a3    | b4<a1 | a1 a2 a3 b4
+            the volume has a foreign backup          | b1 a3    | b1 a2 a3    | b4    | b1 a2 a3 b4
+            a file that its cluster has rotated      | a1       | a2 a3       | b4<a1 | a2 a3 b4
+            a predecessor that only the bucket shows | b2<a1    | a1 b2       | c3<b2 | a1 b2 c3
             """)
     void rotationCountsOnlyTheClusterAndItsPredecessors(
             String situation, String files, String objects, String made, String expected) throws IOException {
@@ -70,6 +75,71 @@ class SharedPrefixTest {
         backUp(made);
 
         assertThat(bucket()).as(situation).containsExactlyInAnyOrder(expected.split(" ", -1));
+    }
+
+    /** Regression: after a loss of all volumes, seven nights deleted the lost cluster's backups. */
+    @Test
+    void aClusterThatBeganEmptyRotatesOnlyItsOwnBackups() throws IOException {
+        given("a1 a2", "a1 a2");
+
+        for (int night = 3; night < 35; night++) {
+            backUp("b" + night);
+        }
+
+        assertThat(files()).hasSize(2 + 7).contains(volume.resolve(name("a1")), volume.resolve(name("a2")));
+        assertThat(bucket()).hasSize(2 + 30).contains("a1", "a2");
+        assertThat(log).contains("not rotated: 2 backups of the other cluster a, the newest is " + volume);
+    }
+
+    @Test
+    void aClusterRotatesTheWholeLineOfItsRestoresAndNoSideBranch() throws IOException {
+        given("a1 a2", "a1 a2");
+        backUp("b3<a2");
+        backUp("x4<a1");
+        settings.putAll(Map.of("ASHLAR_KEEP", "1", "ASHLAR_S3_KEEP", "1"));
+
+        backUp("c5<b3");
+
+        assertThat(bucket()).containsExactlyInAnyOrder("x4", "c5");
+        assertThat(files())
+                .containsExactly(
+                        volume.resolve(".predecessors"), volume.resolve(name("c5")), volume.resolve(name("x4")));
+    }
+
+    @Test
+    void thePredecessorsOfTheLastReleaseAreNoEvidenceOfARestore() throws IOException {
+        given("a1", "a1");
+        Files.writeString(volume.resolve(".predecessors"), "a=1");
+        settings.putAll(Map.of("ASHLAR_KEEP", "1", "ASHLAR_S3_KEEP", "1"));
+
+        backUp("b2");
+
+        assertThat(bucket()).containsExactlyInAnyOrder("a1", "b2");
+        assertThat(volume.resolve(name("a1"))).exists();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"a1 b2 |", "a1 b2 | a1 b2", "| a1 b2"})
+    void aClusterThatBeganEmptyOutranksNoOther(String files, String objects) throws IOException {
+        given(files, objects);
+
+        assertThat(verify(volume)).isEqualTo(3);
+        assertThat(verify(volume)).as("after any download").isEqualTo(3);
+
+        assertThat(log).contains("began empty", name("a1") + " of cluster a", name("b2") + " of cluster b");
+        assertThat(verify(volume.resolve(name("b2")))).isZero();
+    }
+
+    @Test
+    void theLastBackupOfALaterClusterNeedsNoName() throws IOException {
+        given("a1", null);
+        backUp("b2<a1", "--before-restore");
+
+        assertThat(verify(volume)).as(log).isZero();
+
+        assertThat(log).contains("verified " + volume.resolve(name("a1")));
     }
 
     @Test
@@ -91,10 +161,10 @@ class SharedPrefixTest {
         given("a3", "a1 a2 a3");
         settings.putAll(Map.of("ASHLAR_KEEP", "1", "ASHLAR_S3_KEEP", "3"));
 
-        backUp("b4");
+        backUp("b4<a3");
         assertThat(bucket()).containsExactlyInAnyOrder("a2", "a3", "b4");
-        backUp("b5");
-        backUp("b6");
+        backUp("b5<a3");
+        backUp("b6<a3");
 
         assertThat(bucket()).containsExactlyInAnyOrder("b4", "b5", "b6");
         assertThat(log).doesNotContain("not rotated");
@@ -128,13 +198,13 @@ class SharedPrefixTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-            # situation                               | volume   | bucket   | taken
-            a cluster and its successor               | a1 b2    | a1 b2    | b2
-            a new volume                              |          | a1 b2 c3 | c3
-            a volume that lags behind                 | a1       | a1 a2    | a2
-            no bucket                                 | a1 b2    |          | b2
-            a recovered backup                        | a1 a2    | a1       | a2
-            the first backup of b was recovered       | a1 a2 b3 | a1 a2    | b3
+            # situation                       | volume      | bucket         | taken
+            a cluster and its successor       | a1 b2<a1    | a1 b2<a1       | b2
+            a new volume                      |             | a1 b2<a1 c3<b2 | c3
+            a volume that lags behind         | a1          | a1 a2          | a2
+            no bucket                         | a1 b2<a1    |                | b2
+            a recovered backup                | a1 a2       | a1             | a2
+            the first backup of b is uncopied | a1 a2 b3<a2 | a1 a2          | b3
             """)
     void oneHistoryNeedsNoName(String situation, String files, String objects, String taken) throws IOException {
         given(files, objects);
@@ -172,9 +242,11 @@ class SharedPrefixTest {
     void aClusterIsLostAgainAndAgainWithItsVolume() throws IOException {
         settings.put("ASHLAR_S3_KEEP", "3");
         int time = 0;
+        String source = "";
         for (String cluster : List.of("a", "b", "c")) {
-            backUp(cluster + ++time);
-            backUp(cluster + ++time);
+            backUp(cluster + ++time + source);
+            backUp(cluster + ++time + source);
+            source = "<" + cluster + time;
             for (Path file : files()) {
                 Files.delete(file);
             }
@@ -216,7 +288,7 @@ class SharedPrefixTest {
         assertThat(log).contains("verified " + volume.resolve(name("a2")));
         assertThat(verify(last)).isZero();
 
-        backUp("b4");
+        backUp("b4<a2");
         assertThat(last).doesNotExist();
     }
 
@@ -305,10 +377,15 @@ class SharedPrefixTest {
     }
 
     private static String name(String backup) {
-        return "ashlar-" + backup + ".backup";
+        return "ashlar-" + backup.split("<", -1)[0] + ".backup";
     }
 
     private static byte[] backup(String backup) throws IOException {
-        return Samples.backupOf(backup.substring(0, 1), Long.parseLong(backup.substring(1)));
+        String[] words = backup.split("<", -1);
+        String cluster = backup.substring(0, 1);
+        long createdMs = Long.parseLong(words[0].substring(1));
+        return words.length == 1
+                ? Samples.backupOf(cluster, createdMs)
+                : Samples.backupOf(cluster, createdMs, name(words[1]));
     }
 }

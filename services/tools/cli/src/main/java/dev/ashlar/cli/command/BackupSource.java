@@ -137,6 +137,13 @@ record BackupSource(String name, Path file, Backup contents, boolean isTemporary
             }
             Optional<String> shortcoming = unfit.apply(source.contents);
             if (shortcoming.isEmpty()) {
+                if (Origins.isOfFreshStart(source.contents, backups)) {
+                    terminal.err()
+                            .println(
+                                    "warning: its cluster may have begun empty, and an earlier cluster has backups too."
+                                            + " The newest are "
+                                            + Origins.choices(backups, each -> bucket.address(each.name())));
+                }
                 return source;
             }
             terminal.err().println("skipped, because it " + shortcoming.get());
