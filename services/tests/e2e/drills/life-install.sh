@@ -83,7 +83,7 @@ has_said 'secret/ashlar-tls configured'
 kn delete secret ashlar-auth > /dev/null
 is_refused "$install --secrets ~/elsewhere" 'lock out their clients'
 as_operator "WAIT=0 $install"
-as_operator '$ASHLAR/gitops/production/make-overlay staging registry.example/you --copy-base'
+as_operator '$ASHLAR/gitops/production/make-overlay staging registry.example/you --no-s3'
 push "Another folder with the same namespace"
 is_refused 'OVERLAY=staging $ASHLAR/bin/rollout install' 'the Application ashlar follows'
 

@@ -4,7 +4,7 @@ in_production || return 0
 withdraw_bad_tag
 (
   namespace=kv-secrets service_scheme=http
-  make_overlay
+  make_overlay --trial
   push "A second cluster"
   apply_bootstrap
   commands=$(sed -n '/^    for name/,/^$/p' docs/operations/overlay.md | sed "s/-n ashlar /-n $namespace /")

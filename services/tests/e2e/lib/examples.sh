@@ -28,7 +28,7 @@ switch_mode() { # stopped, recovery, or $ENVIRONMENT
 
 fill_in() { # NAME
   local ENVIRONMENT=overlays/$1 said
-  said=$(cd "$(deployed)" && REPO_URL=$GIT_URL TAG=$built_version gitops/production/make-overlay "$(overlay_folder)" "$REGISTRY" 2>&1) ||
+  said=$(cd "$(deployed)" && REPO_URL=$GIT_URL TAG=$built_version gitops/production/make-overlay "$(overlay_folder)" "$REGISTRY" --trial 2>&1) ||
     die "$said"
   # With it, the pod of a lost or cordoned node stays Pending on three nodes, as the drills of such faults expect.
   [ -z "${SEPARATE_NODES:-}" ] || add_component store separate-nodes
@@ -47,7 +47,7 @@ without_tokens() {
 deploy_up() {
   local name
   new_repository "$(deployed)" "$GIT_PUSH_URL"
-  cp -r gitops "$(deployed)/"
+  cp -r gitops bin "$(deployed)/"
   for name in rolling partitioned recovery production; do fill_in "$name"; done
   [ -z "${on_kind:-}" ] || without_policies
   push "Install Ashlar"

@@ -47,7 +47,9 @@ make_overlay() { # COMPONENT...
 
 # The overlay, not yet committed.
 write_overlay() {
-  make_overlay tls s3 archiver
+  # The drills run five stores on three nodes, and drain one. Release 0.7.0 shares nodes without an option.
+  # shellcheck disable=SC2046 # one word or none
+  make_overlay tls s3 archiver $(grep -om1 -- --shared-nodes "$repository/gitops/production/make-overlay")
   edit kustomization.yaml 's|^configMapGenerator:|&\n  - {name: settings, literals: [ASHLAR_ELECTION_MS=1500]}|'
   edit settings.yaml '1,/^---/s|env: \[\].*|envFrom: [{configMapRef: {name: settings}}]|'
   edit pods.yaml 's|labels: {}|labels: {team: storage}|'

@@ -26,7 +26,7 @@ class BesideTest {
     void install(@TempDir Path directory) throws Exception {
         user = Installation.create(directory);
         user.given("NAMESPACE=kv TAG=1.0.0 " + MAKE + "sites/kv r.example tls s3 archiver monitoring && " + MAKE
-                + "plain r.example && git add -A && git commit -q -m Install && git push -q origin main");
+                + "plain r.example --trial && git add -A && git commit -q -m Install && git push -q origin main");
     }
 
     @Test

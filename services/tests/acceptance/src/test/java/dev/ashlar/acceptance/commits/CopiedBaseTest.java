@@ -28,7 +28,7 @@ class CopiedBaseTest {
     @Test
     void aFreshCloneRendersAndRestoresWithoutAshlarDespiteCommonIgnoreRules() throws Exception {
         ashlar.run("touch gitops/components/tls/ca.key");
-        user.run("printf '%s\\n' '*.env' bin/ backup generated/ > .gitignore &&" + MAKE + "--copy-base kv r --s3");
+        user.run("printf '%s\\n' '*.env' bin/ backup generated/ > .gitignore &&" + MAKE + "kv r --s3");
         user.push();
 
         user.run("""
@@ -43,8 +43,17 @@ class CopiedBaseTest {
     }
 
     @Test
+    void theCopyAdmitsATeamWithoutAClone() throws Exception {
+        user.run(MAKE + "kv r --s3 && rm -rf ../clone");
+
+        user.run("OVERLAY=kv FOR=shop/api kv/upstream/bin/keyspace team-a");
+
+        assertThat(user.render("kv").only("ConfigMap/access").toString()).contains("shop/api  write@team-a");
+    }
+
+    @Test
     void aBaseByUrlBecomesACopyWithTheSameObjects() throws Exception {
-        user.run("BASE_URL=file://${PWD%/*}/origin.git" + MAKE + "kv r --tls");
+        user.run("BASE_URL=file://${PWD%/*}/origin.git" + MAKE + "kv r --no-s3");
         Rendering cluster = user.render("kv");
         Rendering bootstrap = user.render("kv/bootstrap");
 
@@ -60,7 +69,7 @@ class CopiedBaseTest {
 
     @Test
     void aRenewalReplacesOnlyTheCopy() throws Exception {
-        user.run(MAKE + "kv r --copy-base");
+        user.run(MAKE + "kv r --no-s3");
         user.push();
         ashlar.run("git mv gitops/production/renovate.json gitops/production/moved.json");
 
@@ -75,7 +84,7 @@ class CopiedBaseTest {
 
     @Test
     void mistakesOverwriteNothing() throws Exception {
-        user.run(MAKE + "kv r --copy-base");
+        user.run(MAKE + "kv r --no-s3");
         user.push();
 
         assertThat(user.run("touch kv/upstream/mine; !" + MAKE + "--copy-base kv"))

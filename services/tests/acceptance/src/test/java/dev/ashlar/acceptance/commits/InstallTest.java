@@ -44,7 +44,7 @@ class InstallTest {
     void pushAnOverlay(@TempDir Path directory) throws Exception {
         user = Installation.create(directory);
         user.given("""
-                gitops/production/make-overlay kv r --tls --s3 &&
+                gitops/production/make-overlay kv r --s3 &&
                 git add kv && git commit -q -m Install && git push -q origin main""");
         Files.createDirectory(directory.resolve("cluster"));
         Files.writeString(directory.resolve("kubectl"), KUBECTL);

@@ -30,7 +30,7 @@ record Installation(Path folder, String overlay) {
     static Installation withOverlay(Path directory, String name) throws Exception {
         Installation made = new Installation(create(directory).folder, "gitops/overlays/" + name);
         made.given("TAG=0.1.0 gitops/production/make-overlay " + made.overlay
-                + " registry.example && git commit -q -a -m Install && git push -q origin main");
+                + " registry.example --trial && git commit -q -a -m Install && git push -q origin main");
         return made;
     }
 

@@ -28,7 +28,7 @@ class LoginsOverlayTest {
     @BeforeEach
     void install() throws Exception {
         user = Installation.create(directory);
-        user.given("gitops/production/make-overlay kv r.example --s3 && git add -A && git commit -q -m Install");
+        user.given("gitops/production/make-overlay kv r.example --trial --s3 && git add -A && git commit -q -m Install");
     }
 
     @Test
@@ -56,7 +56,7 @@ class LoginsOverlayTest {
 
     @Test
     void aNewOverlayAddsOnlyAPrunedConfigMapAndTheProvidersPort() throws Exception {
-        user.run("gitops/production/make-overlay new r.example --s3 --logins");
+        user.run("gitops/production/make-overlay new r.example --trial --s3 --logins");
         user.append("new/parameters.env", "oidcPort=5556\n");
 
         Rendering with = user.render("new");
@@ -112,6 +112,17 @@ class LoginsOverlayTest {
         assertThat(rest.objects()).map(Rendering::id).contains("Service/etcd-2").doesNotContain("Service/etcd");
         assertThat(rest.only("ConfigMap/keyspaces").path("data")).hasToString("{\"etcd-2\":\"2MiB\"}");
         assertThat(rest.only("ConfigMap/keyspace-retention").path("data")).hasToString("{\"etcd-2\":\"2h\"}");
+    }
+
+    @Test
+    void theNameOfARemovedTeamGetsAWarning() throws Exception {
+        assertThat(user.run(KEYSPACE + "team-a")).doesNotContain("warning");
+        user.push();
+        user.run("REMOVE=1 " + KEYSPACE + "team-a");
+        user.push();
+
+        assertThat(user.run(KEYSPACE + "team-a")).contains("reads its old keys", "ashlar keyspace delete team-a");
+        assertThat(user.run(KEYSPACE + "team")).doesNotContain("warning");
     }
 
     @Test

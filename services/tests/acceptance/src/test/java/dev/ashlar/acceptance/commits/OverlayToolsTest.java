@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The production overlay under a company's tools, as docs/operations/overlay.md describes it. */
 class OverlayToolsTest {
     private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
-    private static final String MAKE = "TAG=1.0.0 gitops/production/make-overlay kv ";
+    private static final String MAKE = "TAG=1.0.0 gitops/production/make-overlay --trial kv ";
     private static final String STORES = "StatefulSet/store";
 
     private Installation user;
@@ -118,7 +118,7 @@ class OverlayToolsTest {
     /** Kubernetes refuses a change of the claim template, and a StorageClass may be unable to grow a claim. */
     @Test
     void onlyNewFoldersHaveDisksForTheHistory() throws Exception {
-        user.run(MAKE + "r.example && gitops/production/make-overlay gitops/overlays/rolling r.example");
+        user.run(MAKE + "r.example && gitops/production/make-overlay gitops/overlays/rolling r.example --trial");
 
         for (String folder : List.of("kv", "gitops/overlays/rolling", "gitops/overlays/production")) {
             JsonNode stores = user.render(folder).only("StatefulSet/store");
@@ -134,7 +134,7 @@ class OverlayToolsTest {
         assertThat(user.render("gitops/overlays/production").toString()).doesNotContain("ASHLAR_CHECKPOINT");
 
         user.run(MAKE + "r.example recover && for name in rolling partitioned recovery production; do"
-                + " gitops/production/make-overlay gitops/overlays/$name r.example || exit; done");
+                + " gitops/production/make-overlay gitops/overlays/$name r.example --trial || exit; done");
         user.append("kv/parameters.env", "recoverAt=latest\nrecoverId=1\n");
 
         Rendering cluster = user.render("kv");
@@ -183,7 +183,8 @@ class OverlayToolsTest {
 
         user.run("git remote set-url origin https://git.example/ashlar.git && git commit -q --allow-empty -m Local");
         assertThat(user.run("cd ../mine && REPO_URL=https://git.example/mine.git"
-                        + " ../clone/gitops/production/make-overlay local r.example"))
+                        + " BASE_URL=https://git.example/ashlar.git"
+                        + " ../clone/gitops/production/make-overlay local r.example --s3"))
                 .contains("until that is pushed");
     }
 

@@ -29,7 +29,7 @@ class ProductionTest {
     void install(@TempDir Path directory) throws Exception {
         user = Installation.create(directory);
         user.given("""
-                git tag v1 && NAMESPACE=kv TAG=1.10 gitops/production/make-overlay %s images.example:5000/you &&
+                git tag v1 && NAMESPACE=kv TAG=1.10 gitops/production/make-overlay %s images.example:5000/you --trial &&
                 git commit -q -a -m Edit && git push -q origin main v1""".formatted(FOLDER));
     }
 
@@ -47,7 +47,7 @@ class ProductionTest {
                 git checkout -q v1 && git init -q -b trunk ../mine && ASHLAR=$PWD && cd ../mine
                 export BASE_URL=file://${PWD%/*}/origin.git
                 git remote add origin git@git.example:me/mine.git
-                """ + commands.getFirst().replace(" --copy-base", ""));
+                """ + commands.getFirst());
 
         assertThat(user.file("../mine/ashlar/kustomization.yaml"))
                 .content()
@@ -74,7 +74,7 @@ class ProductionTest {
 
         assertThat(user.run("!" + script + "bin r")).contains("exists already");
         assertThat(user.run("!" + script + "kv https://r")).contains("REGISTRY");
-        assertThat(user.run("!" + script + "kv r tsl")).contains("no component 'tsl'");
+        assertThat(user.run("!" + script + "kv r --s3 tsl")).contains("no component 'tsl'");
         assertThat(user.run("! NAMESPACE=default" + script + "kv r")).contains("Argo CD's own");
         assertThat(user.run("! REPO_URL=https://me:word@git.example/r" + script + "kv r"))
                 .contains("credentials")
@@ -329,14 +329,6 @@ class ProductionTest {
                         user.render(FOLDER).only("PersistentVolumeClaim/backup")))
                 .allSatisfy(object -> assertThat(object.toString())
                         .contains("Prune=false,Delete=false", "fluxcd.io/prune\":\"disabled"));
-    }
-
-    @Test
-    void makeOverlayWarnsWhileBackupsStayInTheCluster() throws Exception {
-        user.git("checkout", "-q", "-b", "unedited", "v1");
-
-        assertThat(user.run("gitops/production/make-overlay a r tls")).contains("warning: backups stay");
-        assertThat(user.run("gitops/production/make-overlay b r tls s3")).doesNotContain("warning");
     }
 
     /** Regression: Argo CD pruned the ConfigMap that the old pods needed. */

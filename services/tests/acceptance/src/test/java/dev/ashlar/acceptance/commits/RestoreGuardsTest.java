@@ -51,7 +51,7 @@ class RestoreGuardsTest {
     void install() throws Exception {
         user = Installation.create(directory);
         user.given("""
-                gitops/production/make-overlay kv images.example && echo restoreFrom=/backup/a.backup >> kv/parameters.env &&
+                gitops/production/make-overlay kv images.example --trial && echo restoreFrom=/backup/a.backup >> kv/parameters.env &&
                 git add kv && git commit -q -m Install && git push -q origin main""");
     }
 
@@ -179,7 +179,7 @@ class RestoreGuardsTest {
     @Test
     void noCommandTakesAnotherContextForItsCluster() throws Exception {
         run("""
-                gitops/production/make-overlay staging images.example && mkdir wrapper &&
+                gitops/production/make-overlay staging images.example --trial && mkdir wrapper &&
                 echo 'resources: [../staging]' > wrapper/kustomization.yaml && bin/rollout switch stopped""");
         user.push();
 
