@@ -203,15 +203,13 @@ check_secrets_folder() { # SECRET FILE
     install_refused "$secrets_folder is in this repository, where it could be committed: name another folder with --secrets"
 }
 
-api_server() { kube config view --minify -o 'jsonpath={.clusters[0].cluster.server}' || true; }
-
-# A cluster that is rebuilt must get its old secrets, and a new cluster must not get those of another.
+# The folder is only a copy of the Secrets, so it replaces a lost one only when the operator names it. A cluster that is
+# rebuilt must not get new secrets by accident either.
 check_default_folder() { # SECRET FILE
-  if uses '(stop|restore)' && ! uses beside; then
-    [ -f "$secrets_folder/$2" ] ||
-      install_refused "the Secret $1 is missing, and $secrets_folder has no $2. Name the saved folder with --secrets. If the named folder lacks it too, a new one is made, which all clients then need"
-  elif [ -f "$secrets_folder/$2" ] && ! api_server | cmp -s - "$secrets_folder/api-server"; then
-    install_refused "$secrets_folder was not made for this Kubernetes cluster, so check the context. To use that folder or a new one, name it with --secrets"
+  if [ -f "$secrets_folder/$2" ]; then
+    install_refused "the Secret $1 is missing, so check the context. $secrets_folder has a copy, which would also bring back tokens or a CA that were revoked after it was saved. To use it, add --secrets $(printf %q "$secrets_folder"). For new secrets, name an empty folder"
+  elif uses '(stop|restore)' && ! uses beside; then
+    install_refused "the Secret $1 is missing, and $secrets_folder has no $2. Name the saved folder with --secrets. If the named folder lacks it too, a new one is made, which all clients then need"
   fi
 }
 
@@ -245,20 +243,24 @@ create_secrets() {
   [ -z "$others" ] || install_failed "create these Secrets in $namespace yourself (docs/operations/overlay.md#secrets):$others"
 }
 
-# Unlike `apply`, `create` fails if somebody else has made the Secret meanwhile. make-tokens later uses `apply`.
-create_secret() { kube_loud -n "$namespace" create secret generic "$@" --save-config || install_failed "cannot create the Secret $1"; }
+# Unlike `apply`, `create` fails if somebody else has made the Secret meanwhile.
+create_secret() { kube_loud -n "$namespace" create secret generic "$@" || install_failed "cannot create the Secret $1"; }
 
 claim_secrets_folder() (
   umask 077
-  mkdir -p "$secrets_folder" && overlay_source > "$secrets_folder/owner" && api_server > "$secrets_folder/api-server"
+  mkdir -p "$secrets_folder" && overlay_source > "$secrets_folder/owner"
 )
 
 # tokens.json moves last, so an interrupted run leaves no hash without its token.
 provide_tokens() {
   claim_secrets_folder || return
-  [ ! -f "$secrets_folder/tokens.json" ] || { say "using the tokens in $secrets_folder"; return; }
+  if [ -f "$secrets_folder/tokens.json" ]; then
+    say "using these tokens of $secrets_folder. Remove any that were revoked after it was saved:"
+    "$own_manifests/components/auth/make-tokens" --offline --list "$secrets_folder"
+    return
+  fi
   say "making new tokens in $secrets_folder"
-  "$own_manifests/components/auth/make-tokens" "$scratch/tokens" admin:admin 2> "$scratch/issued" > /dev/null &&
+  "$own_manifests/components/auth/make-tokens" --offline "$scratch/tokens" admin:admin 2> "$scratch/issued" &&
     (umask 077 && sed -n 's/^admin: //p' "$scratch/issued" | tr -d '\n' > "$scratch/tokens/admin-token") &&
     mv "$scratch"/tokens/*-token "$scratch/tokens/tokens.json" "$secrets_folder/"
 }
@@ -271,7 +273,7 @@ provide_certificate() {
   elif [[ -f $secrets_folder/ca.crt && ! -f $secrets_folder/ca.key ]]; then
     install_failed "$secrets_folder has a CA without its key, and no valid tls.crt: put one there"
   elif ! NAMESPACE=$namespace DOMAIN=$(parameter clusterDomain) DAYS=$certificate_days ROTATE='' \
-    "$own_manifests/components/tls/make-certificates" "$secrets_folder" > "$scratch/certified" 2>&1; then
+    "$own_manifests/components/tls/make-certificates" --offline "$secrets_folder" > "$scratch/certified" 2>&1; then
     cat "$scratch/certified" >&2
     return 1
   fi

@@ -10,9 +10,9 @@ image:
 
 # Whether requests need a token of the Secret ashlar-auth. The processes use that Secret in either case.
 auth: true
-# Whether the chart makes that Secret unless it exists. Only `helm install` and `helm upgrade` can look it up: where
-# Argo CD renders the chart, set false and use gitops/components/auth/make-tokens.
-makeTokens: true
+# A Job creates the Secrets ashlar-auth and ashlar-tls if they are missing, and never changes one. Set false if your own
+# tools make them (docs/operations/overlay.md#secrets).
+createSecrets: true
 
 logins:
   # Pods and people log in as themselves (docs/operations/security.md). Needs `auth`.
@@ -38,10 +38,10 @@ store:
   # Three or more. One or two are for a trial: shards then keep that number of replicas.
   replicas: 3
   # Size of each claim. Kubernetes does not let it change here later: see rollout.diskSize.
-  storage: 1Gi
+  storage: 4Gi
   # Image tag of this service alone. Default: image.tag.
   tag:
-  # Only pods with this ordinal and above are updated: replicas - 1 gives a canary.
+  # Only pods with this ordinal and above are updated: replicas - 1 gives a canary. Needs rollout.automatic=false.
   partition: 0
   # Settings by name (docs/settings.md): a value, or {valueFrom: ...}.
   env: {}
@@ -92,7 +92,7 @@ rollout:
   # The leading coordinator judges each change of the stores on a canary, and takes a bad one back
   # (docs/operations/automatic.md). `helm --wait` returns before the verdict. It also reports the cluster's health to
   # Argo CD, and the last backup to `ashlar status` (docs/operations/health.md).
-  automatic: false
+  automatic: true
   # How long the updated pods are judged before each further pod.
   soak: 60s
   # How long a step may wait for a pod or for evidence.
@@ -108,7 +108,7 @@ rollout:
 
 etcd:
   # etcd's API on port 2379 of the stores.
-  enabled: false
+  enabled: true
   # Keyspaces by name, each with a Service: `team-a: {quota: 128MiB, rate: 500, retention: 1h}`.
   # Removing one here deletes no data.
   keyspaces: {}
@@ -119,26 +119,26 @@ etcd:
 
 tls:
   # TLS on all ports, with the Secret ashlar-tls. Change it in a running cluster only together with `stopped`.
-  enabled: false
+  enabled: true
   certManager:
-    # cert-manager makes a CA and that Secret. Without it, use gitops/components/tls/make-certificates.
+    # cert-manager makes a CA and that Secret. Without it, renew the certificate each year with
+    # gitops/components/tls/make-certificates.
     enabled: false
     # Further names of the certificate, such as that of a load balancer.
     dnsNames: []
 
 backup:
   # A CronJob that writes backups into the claim `backup`, which stays when the release is uninstalled.
-  enabled: false
+  enabled: true
+  # Required. Each backup is copied to the bucket that this Secret names (docs/operations/backup.md). With `none`, the
+  # backups stay in the claim.
+  s3Secret:
   schedule: 30 2 * * *
   keep: 7
   # Writes checkpoints instead of logical files. A restore seeds from them with rollout.automatic, and else converts them.
   checkpoint: false
   # Eight times the data.
   storage: 5Gi
-  s3:
-    # Copies each backup to the bucket that this Secret names (docs/operations/backup.md).
-    enabled: false
-    secret: ashlar-s3
   continuous:
     # An archiver that ships every write to that bucket, for point-in-time recovery (docs/operations/backup.md).
     enabled: false
@@ -185,8 +185,9 @@ monitoring:
 stopped: false
 # Spread the pods of each service over the nodes' zones.
 zoneSpread: false
-# No two stores share a node, and no two coordinators. A pod stays Pending while no such node is free.
-separateNodes: false
+# No two stores share a node, and no two coordinators. A pod stays Pending while no such node is free, so set false on
+# fewer nodes than stores.
+separateNodes: true
 # Of all claims. Default: that of the cluster.
 storageClass:
 clusterDomain: cluster.local

@@ -31,6 +31,9 @@ templates read nested values as (.Values.etcd).enabled, and repeat the defaults 
 {{- printf "%s/%s%s:%v" $image.registry ($image.prefix | default "") (last .) $tag | quote }}
 {{- end }}
 
+{{- /* The name of the bucket's Secret; empty without a bucket. */}}
+{{- define "ashlar.s3" }}{{ with (.Values.backup).s3Secret }}{{ if ne . "none" }}{{ . }}{{ end }}{{ end }}{{ end }}
+
 {{- /* The entries of a container's `env`, from a map. */}}
 {{- define "ashlar.env" }}
 {{- range $name, $value := . }}

@@ -2,7 +2,7 @@
 {{- if ((.Values.backup).continuous).enabled }}
 {{- $backup := .Values.backup }}
 {{- $tls := (.Values.tls).enabled }}
-{{- $s3 := $backup.s3.secret | default "ashlar-s3" }}
+{{- $s3 := include "ashlar.s3" . }}
 {{- $token := dict "name" "ashlar-auth" "key" "backup-token" "optional" true }}
 {{- $env := dict "ASHLAR_TOKEN" (dict "valueFrom" (dict "secretKeyRef" $token)) }}
 {{- with $backup.continuous.keep }}{{ $_ := set $env "ASHLAR_ARCHIVE_KEEP" . }}{{ end }}

@@ -5,7 +5,7 @@
 {{- $backup := $root.Values.backup }}
 {{- $restore := ternary ($root.Values.restore | default dict) dict (eq $name "restore") }}
 {{- $tls := ($root.Values.tls).enabled }}
-{{- $s3 := and ($backup.s3).enabled (($backup.s3).secret | default "ashlar-s3") }}
+{{- $s3 := include "ashlar.s3" $root }}
 {{- $token := dict "name" "ashlar-auth" "key" "backup-token" }}
 {{- $env := dict "ASHLAR_TOKEN" (dict "valueFrom" (dict "secretKeyRef" $token)) }}
 {{- if $restore }}
@@ -130,7 +130,7 @@ spec:
         - podSelector:
             matchLabels: {{ include "ashlar.selector" "store" }}
       ports: [{port: 8080, protocol: TCP}]
-    {{- if (.Values.backup.s3).enabled }}
+    {{- if include "ashlar.s3" . }}
     - ports: [{protocol: TCP}]
     {{- end }}
 {{- if not .Values.stopped }}

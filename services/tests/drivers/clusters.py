@@ -156,7 +156,7 @@ class Cluster(ABC):
         self.ca_file = folder / "tls/ca.crt"
         if self.scheme == "https":
             script = ROOT / "gitops/components/tls/make-certificates"
-            subprocess.run([script, self.ca_file.parent, "127.0.0.1"], check=True, stdout=subprocess.DEVNULL)
+            subprocess.run([script, "--offline", self.ca_file.parent, "127.0.0.1"], check=True)
             TLS.load_verify_locations(self.ca_file)
 
     @contextlib.contextmanager

@@ -7,20 +7,12 @@ make -s chart > /dev/null
 uninstall
 helm_apply() { # [ARGUMENTS]
   "$HELM" upgrade --install ashlar "target/dist/ashlar-chart-$built_version.tgz" -n "$namespace" \
-    --set "image.registry=$REGISTRY,tls.enabled=true,etcd.enabled=true" \
-    --set "rollout.automatic=true,rollout.soak=$drill_soak,rollout.thresholds=$drill_thresholds" "$@" > "$work/helm.out" 2>&1 ||
+    --set "image.registry=$REGISTRY,backup.s3Secret=none,backup.enabled=false" \
+    --set "rollout.soak=$drill_soak,rollout.thresholds=$drill_thresholds" "$@" > "$work/helm.out" 2>&1 ||
     die "helm: $(tail -3 "$work/helm.out")"
 }
-k create namespace "$namespace" > /dev/null
-gitops/components/tls/make-certificates "$work/helm-tls" > /dev/null 2>&1
-kn create secret generic ashlar-tls --from-file="$work/helm-tls/"{tls.crt,tls.key,ca.crt} > /dev/null
-helm_apply --wait
-feed_client 'cat > /tmp/ca.crt' < "$work/helm-tls/ca.crt"
-feed_client 'cat > /tmp/curlrc' << END
-cacert = /tmp/ca.crt
-header = "Authorization: Bearer $(kn get secret ashlar-auth -o 'jsonpath={.data.admin-token}' | base64 -d)"
-END
-service_scheme=https
+helm_apply --create-namespace --wait
+connect_to_release
 eventually 120 "first write" put "$(service_url)" drill/helm kept
 
 load_start setting

@@ -10,7 +10,7 @@ retag ashlar/store "$old" "$new"
 with_options() { # VALUES: those of --set, besides the options of this drill
   "$HELM" upgrade --install ashlar "$work/chart.tgz" -n "$namespace" \
     --set-string "image.registry=$REGISTRY,coordinator.tag=$(current_version coordinator)" \
-    --set etcd.enabled=true,etcd.keyspaces.team-a.quota=64MiB,tls.enabled=true,backup.enabled=true --set "$1" \
+    --set etcd.keyspaces.team-a.quota=64MiB,backup.s3Secret=none,rollout.automatic=false --set "$1" \
     > "$work/helm.out" 2>&1 || die "helm upgrade: $(tail -3 "$work/helm.out")"
   for service in coordinator store; do kn rollout status "statefulset/$service" --timeout=600s > /dev/null; done
 }
@@ -21,15 +21,9 @@ team() { # CALL BODY EXPECTED: of etcd's JSON gateway in the keyspace
 }
 
 k create namespace "$namespace" > /dev/null
-gitops/components/tls/make-certificates "$work/helm-tls" > /dev/null 2>&1
-kn create secret generic ashlar-tls --from-file="$work/helm-tls/"{ca.crt,tls.crt,tls.key} > /dev/null
+change_secret tls/make-certificates # the Job leaves this Secret alone
 with_options "store.tag=$old"
-feed_client 'cat > /tmp/ca.crt' < "$work/helm-tls/ca.crt"
-feed_client 'cat > /tmp/curlrc' << Y
-cacert = /tmp/ca.crt
-header = "Authorization: Bearer $(kn get secret ashlar-auth -o 'jsonpath={.data.admin-token}' | base64 -d)"
-Y
-service_scheme=https
+connect_to_release
 eventually 120 "first write" put "$(service_url)" drill/options kept
 eventually 180 "a put in the keyspace" team put '{"key":"a2V5","value":"a2VwdA=="}' revision
 seen "both APIs take writes over TLS"

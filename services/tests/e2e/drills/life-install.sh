@@ -77,11 +77,13 @@ as_operator "$install"
 [ "$(server_pods) $(secret_versions)" = "$before" ] || die "the second install has restarted a pod or changed a Secret"
 [ "$(status_of ashlar/install-check) $(listed_backups)" = "404 $first_backup" ] || die "the second install has written a key or a backup"
 as_operator "$(grep make-certificates "$work/said")"
-has_said 'secret/ashlar-tls configured'
+has_said 'secret/ashlar-tls patched'
 
 # Mistakes beside the running cluster
 kn delete secret ashlar-auth > /dev/null
 is_refused "$install --secrets ~/elsewhere" 'lock out their clients'
+is_refused "$install" 'revoked after it was saved'
+install+=" --secrets $saved"
 as_operator "WAIT=0 $install"
 as_operator '$ASHLAR/gitops/production/make-overlay staging registry.example/you --no-s3'
 push "Another folder with the same namespace"

@@ -63,7 +63,11 @@ start_cluster() {
 
 # Every installation of a run gets the same tokens.
 install_tokens() {
-  gitops/components/auth/make-tokens --add "$work/auth" admin:admin 2>> "$work/tokens" | sh > /dev/null
+  if [ ! -d "$work/auth" ]; then
+    gitops/components/auth/make-tokens "$work/auth" admin:admin 2> "$work/tokens" | sh > /dev/null
+  elif ! kn get secret ashlar-auth > /dev/null 2>&1; then
+    gitops/components/auth/make-tokens --restore "$work/auth" 2> /dev/null | sh > /dev/null
+  fi
   admin_token=$(sed -n 's/^admin: //p' "$work/tokens")
   client_up
   feed_client 'cat > /tmp/curlrc' <<< "header = \"Authorization: Bearer $admin_token\""

@@ -186,7 +186,7 @@ class CertificatesTest {
 
     private static void make(Path directory, int days) throws Exception {
         ProcessBuilder script = new ProcessBuilder(
-                "bash", "../../../gitops/components/tls/make-certificates", directory.toString(), HOST);
+                "bash", "../../../gitops/components/tls/make-certificates", "--offline", directory.toString(), HOST);
         script.environment().put("DAYS", Integer.toString(days));
         assertThat(script.start().waitFor()).isZero();
     }

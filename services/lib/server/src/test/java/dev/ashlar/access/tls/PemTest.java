@@ -87,7 +87,7 @@ class PemTest {
 
     private static void make(Path to, String rotate) throws Exception {
         ProcessBuilder script = new ProcessBuilder(
-                "bash", "../../../gitops/components/tls/make-certificates", to.toString(), "localhost");
+                "bash", "../../../gitops/components/tls/make-certificates", "--offline", to.toString(), "localhost");
         script.environment().put("ROTATE", rotate);
         assertThat(script.inheritIO().start().waitFor()).isZero();
     }

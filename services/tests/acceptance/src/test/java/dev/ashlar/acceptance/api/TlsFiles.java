@@ -60,7 +60,7 @@ public final class TlsFiles {
     private static void makeCertificates(Path directory, String rotate) throws Exception {
         Path script = LocalCluster.home().resolve("gitops/components/tls/make-certificates");
         ProcessBuilder command = new ProcessBuilder(
-                        "bash", script.toString(), directory.toString(), "127.0.0.1", "localhost")
+                        "bash", script.toString(), "--offline", directory.toString(), "127.0.0.1", "localhost")
                 .inheritIO();
         command.environment().put("ROTATE", rotate);
         int exit = command.start().waitFor();

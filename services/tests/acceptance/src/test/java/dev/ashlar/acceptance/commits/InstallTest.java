@@ -20,7 +20,7 @@ class InstallTest {
             [ "$1" != -n ] || shift 2
             cd "${0%/*}/cluster"
             case "$*" in
-              config*) echo "${CONTEXT:-first}" ;;
+              config*) echo first ;;
               get*) [ ! -e "${2##*/}" ] || cat "${2##*/}" ;;
               patch*--dry-run*) echo current ;;
               patch*) echo current > argocd-cm; echo patch >> ../changes ;;
@@ -71,9 +71,9 @@ class InstallTest {
         user.run(INSTALL + OPTIONS);
         user.run("mv ../cluster ../lost && mkdir ../cluster && OVERLAY=kv bin/rollout switch stopped");
 
-        String said = user.run("CONTEXT=second WAIT=60" + INSTALL + OPTIONS);
+        String said = user.run("WAIT=60" + INSTALL + OPTIONS + "--secrets '" + SAVED + "'");
 
-        assertThat(said).endsWith("bin/rollout restore latest");
+        assertThat(said).contains("using these tokens", "\nadmin ").endsWith("bin/rollout restore latest");
         assertThat(user.run("diff -r ../lost ../cluster")).isEmpty();
     }
 
@@ -87,10 +87,10 @@ class InstallTest {
     }
 
     @Test
-    void anotherKubernetesClusterDoesNotGetTheSecretsByDefault() throws Exception {
+    void aMissingSecretDoesNotGetTheSavedCopyByDefault() throws Exception {
         user.run(INSTALL + OPTIONS + "&& rm ../cluster/*");
 
-        assertThat(user.refused("CONTEXT=second" + INSTALL + OPTIONS)).contains("check the context");
+        assertThat(user.refused(INSTALL + OPTIONS)).contains("check the context", "revoked", "--secrets");
 
         assertThat(user.file("../cluster")).isEmptyDirectory();
     }

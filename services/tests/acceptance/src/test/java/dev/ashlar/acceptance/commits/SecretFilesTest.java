@@ -50,7 +50,7 @@ class SecretFilesTest {
         Path missing = Files.createDirectory(checkout.resolve("programs")).resolve("sha256sum");
         Files.writeString(missing, "#!/bin/sh\nexit 127\n");
         assertThat(missing.toFile().setExecutable(true)).isTrue();
-        run(ROOT.resolve("gitops/components/auth/make-tokens").toString(), "secret");
+        run(ROOT.resolve("gitops/components/auth/make-tokens").toString(), "--offline", "secret");
         byte[] token = Files.readAllBytes(checkout.resolve("secret/backup-token"));
         assertThat(Files.readString(checkout.resolve("secret/tokens.json")))
                 .contains(HexFormat.of()

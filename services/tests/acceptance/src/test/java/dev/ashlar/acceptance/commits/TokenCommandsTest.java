@@ -23,33 +23,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 class TokenCommandsTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Keeps the Secret as files in the folder {@code cluster}. */
-    private static final String KUBECTL = """
-            #!/bin/sh
-            case "$*" in
-            *'get secret'*)
-              file=cluster/$(echo "$*" | sed 's/.*{.data.//; s/[}\\\\]//g')
-              [ ! -f "$file" ] || base64 < "$file" ;;
-            *'create secret'*)
-              mkdir -p cluster
-              for word in "$@"; do case $word in --from-file=*) cp "${word#*=}" cluster ;; esac; done ;;
-            *) cat > /dev/null ;;
-            esac
-            """;
-
     @TempDir
     Path directory;
 
+    private SecretStore store;
     private Map<String, JsonNode> first;
 
     @BeforeEach
     void firstInstallation() throws Exception {
-        Path programs = Files.createDirectory(directory.resolve("programs"));
-        assertThat(Files.writeString(programs.resolve("kubectl"), KUBECTL)
-                        .toFile()
-                        .setExecutable(true))
-                .isTrue();
-        Files.copy(Programs.ROOT.resolve("gitops/components/auth/make-tokens"), programs.resolve("make-tokens"));
+        store = SecretStore.create(directory);
 
         String printed = ok("make-tokens secret admin:admin alice:write:app/ | sh");
 
@@ -60,14 +42,14 @@ class TokenCommandsTest {
 
     @Test
     void addingKeepsEveryOtherToken() throws Exception {
-        String ofJobs = read("cluster/backup-token") + read("cluster/peer-token");
+        String ofJobs = read("cluster/ashlar-auth/backup-token") + read("cluster/ashlar-auth/peer-token");
 
         String printed = ok("make-tokens secret admin:admin shop:write@team-a 'odd:read:a\"{\\:ü ' | sh");
 
         assertThat(tokens()).containsAllEntriesOf(first).hasSize(5);
         assertThat(printed).contains("admin keeps its token");
         assertThat(hashOf("shop")).isEqualTo(sha256(tokenIn(printed, "shop")));
-        assertThat(read("cluster/backup-token") + read("cluster/peer-token")).isEqualTo(ofJobs);
+        assertThat(read("cluster/ashlar-auth/backup-token") + read("cluster/ashlar-auth/peer-token")).isEqualTo(ofJobs);
         ok("make-tokens --remove secret shop | sh");
         assertThat(tokens().get("odd").findValue("prefix").asText()).isEqualTo("a\"{\\:ü ");
     }
@@ -115,7 +97,7 @@ class TokenCommandsTest {
         assertThat(tokens().get("alice").findValues("grants"))
                 .isEqualTo(first.get("alice").findValues("grants"));
         assertThat(hashOf("backup"))
-                .isEqualTo(sha256(read("cluster/backup-token")))
+                .isEqualTo(sha256(read("cluster/ashlar-auth/backup-token")))
                 .isNotEqualTo(first.get("backup").get("token_sha256").asText());
         assertThat(tokens()).containsEntry("admin", first.get("admin")).hasSize(3);
     }
@@ -123,7 +105,7 @@ class TokenCommandsTest {
     @Test
     void removalWorksInAFileThatWasReformatted() throws Exception {
         String pretty = JSON.readTree(read("secret/tokens.json")).toPrettyString();
-        Files.writeString(directory.resolve("secret/tokens.json"), "\uFEFF" + pretty.replace("\n", "\r\n"));
+        Files.writeString(directory.resolve("cluster/ashlar-auth/tokens.json"), "\uFEFF" + pretty.replace("\n", "\r\n"));
 
         ok("make-tokens --remove secret alice | sh");
 
@@ -140,24 +122,70 @@ class TokenCommandsTest {
 
     @Test
     void replacingAllFromANewFolderKeepsTheTokenOfTheProcesses() throws Exception {
-        Ended ended = run("make-tokens --replace-all 'new folder' admin:admin | sh");
+        ok("make-tokens --replace-all 'new folder' admin:admin | sh");
 
-        assertThat(ended.text()).contains("processes have another token", "--fetch");
-        assertThat(tokens()).isEqualTo(first);
+        assertThat(tokens()).containsOnlyKeys("admin", "backup").doesNotContainValue(first.get("admin"));
+        assertThat(read("cluster/ashlar-auth/peer-token")).isEqualTo(read("secret/peer-token"));
     }
 
     @Test
     void folderThatLacksTheClustersTokensLocksNobodyOut() throws Exception {
-        Ended ended = run("make-tokens 'new folder' shop:read | sh");
-
-        assertThat(ended.code()).isEqualTo(2);
-        assertThat(ended.text()).contains("does not know: admin alice", "--fetch");
-        assertThat(tokens()).isEqualTo(first);
-
-        ok("make-tokens --fetch 'new folder' && make-tokens 'new folder' shop:read | sh");
+        ok("make-tokens 'new folder' shop:read | sh");
 
         assertThat(tokens()).containsAllEntriesOf(first).containsKey("shop");
-        assertThat(read("cluster/peer-token")).isEqualTo(read("secret/peer-token"));
+        assertThat(read("cluster/ashlar-auth/peer-token")).isEqualTo(read("secret/peer-token"));
+        assertThat(read("new folder/tokens.json")).isEqualTo(read("cluster/ashlar-auth/tokens.json"));
+    }
+
+    /** Regression: the older folder brought the revoked tokens back. */
+    @Test
+    void anOutdatedFolderRevivesNoToken() throws Exception {
+        ok("cp -R secret old && make-tokens --remove secret alice | sh && make-tokens --rotate secret backup | sh");
+        Map<String, JsonNode> current = tokens();
+
+        ok("make-tokens old shop:read | sh");
+
+        assertThat(tokens()).containsAllEntriesOf(current).containsOnlyKeys("admin", "backup", "shop");
+        assertThat(hashOf("backup")).isEqualTo(sha256(read("cluster/ashlar-auth/backup-token")));
+    }
+
+    @Test
+    void aChangeFailsIfAnotherOneCameAfterItsRead() throws Exception {
+        ok("make-tokens other shop:read > late && make-tokens --remove secret alice | sh");
+
+        assertThat(store.refused("sh late")).contains("was not updated");
+    }
+
+    @Test
+    void aLostSecretComesFromTheCopyOnlyOnRequest() throws Exception {
+        assertThat(store.refused("make-tokens --restore secret | sh")).contains("never replaces");
+        ok("rm -r cluster/ashlar-auth");
+
+        assertThat(store.refused("make-tokens secret shop:read | sh")).contains("revoked", "--restore");
+        assertThat(ok("make-tokens --restore secret | sh")).contains("become valid", "alice");
+
+        assertThat(tokens()).isEqualTo(first);
+    }
+
+    @Test
+    void theFolderOfAnotherClusterIsOverwrittenOnlyByAFetch() throws Exception {
+        ok("make-tokens --offline other root:admin");
+
+        assertThat(store.refused("make-tokens other shop:read | sh")).contains("another cluster");
+        assertThat(read("other/tokens.json")).contains("root");
+        ok("make-tokens --fetch other");
+
+        assertThat(read("other/tokens.json")).isEqualTo(read("cluster/ashlar-auth/tokens.json"));
+    }
+
+    @Test
+    void withoutAClusterOnlyOfflineWorks() throws Exception {
+        assertThat(store.refused("touch unreachable; make-tokens secret shop:read | sh"))
+                .contains("cannot read the Secret", "--offline");
+
+        ok("make-tokens --offline --remove secret alice");
+
+        assertThat(ok("make-tokens --offline --list secret")).contains("admin").doesNotContain("alice", "shop");
     }
 
     @Test
@@ -170,7 +198,7 @@ class TokenCommandsTest {
                 "secret --remove alice", "before the folder",
                 "--remove secret alice nobody", "no token 'nobody'",
                 "--remove secret backup", "backup Job",
-                "--rotate elsewhere alice", "--fetch");
+                "--offline --rotate elsewhere alice", "no tokens.json");
 
         for (var reason : reasons.entrySet()) {
             Ended ended = run("make-tokens " + reason.getKey());
@@ -179,14 +207,14 @@ class TokenCommandsTest {
         }
         assertThat(read("secret/tokens.json")).isEqualTo(before);
 
-        Files.writeString(directory.resolve("secret/tokens.json"), before.substring(0, before.length() / 2));
+        Files.writeString(directory.resolve("cluster/ashlar-auth/tokens.json"), before.substring(0, before.length() / 2));
         assertThat(run("make-tokens secret new:read").text()).contains("is not of the form");
     }
 
     /** The tokens of the cluster by name. */
     private Map<String, JsonNode> tokens() throws Exception {
         Map<String, JsonNode> tokens = new LinkedHashMap<>();
-        for (JsonNode token : JSON.readTree(read("cluster/tokens.json")).get("tokens")) {
+        for (JsonNode token : JSON.readTree(read("cluster/ashlar-auth/tokens.json")).get("tokens")) {
             assertThat(tokens.put(token.get("name").asText(), token)).isNull();
         }
         return tokens;
@@ -206,19 +234,14 @@ class TokenCommandsTest {
     }
 
     private String read(String file) throws Exception {
-        return Files.readString(directory.resolve(file));
+        return store.read(file);
     }
 
     private String ok(String line) throws Exception {
-        Ended ended = run(line);
-        assertThat(ended.code()).as(ended.text()).isZero();
-        return ended.text();
+        return store.ok(line);
     }
 
-    /** Runs a command line from a file, so that its encoding does not depend on the locale. */
     private Ended run(String line) throws Exception {
-        Files.writeString(directory.resolve("line"), line);
-        String path = directory.resolve("programs") + ":" + System.getenv("PATH");
-        return Programs.run(directory, Map.of("PATH", path), "bash", "-o", "pipefail", "line");
+        return store.run(line);
     }
 }

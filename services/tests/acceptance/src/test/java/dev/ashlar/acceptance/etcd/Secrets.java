@@ -25,14 +25,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 public record Secrets(Path directory, Map<String, String> tokens) {
     /** @param wanted arguments of {@code make-tokens} */
     public static Secrets make(Path directory, String... wanted) throws IOException, InterruptedException {
-        List<String> arguments = new ArrayList<>(List.of(directory.toString(), "root:admin"));
+        List<String> arguments = new ArrayList<>(List.of("--offline", directory.toString(), "root:admin"));
         arguments.addAll(List.of(wanted));
         return new Secrets(directory, makeTokens(arguments));
     }
 
     /** Replaces tokens in the file of the running cluster, and returns the new texts by their names. */
     public Map<String, String> rotate(String... names) throws IOException, InterruptedException {
-        List<String> arguments = new ArrayList<>(List.of("--rotate", directory.toString()));
+        List<String> arguments = new ArrayList<>(List.of("--offline", "--rotate", directory.toString()));
         arguments.addAll(List.of(names));
         return makeTokens(arguments);
     }

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.acceptance.commits.Programs;
 import dev.ashlar.acceptance.commits.Programs.Ended;
@@ -33,7 +35,12 @@ class ChartTest {
     private static final String HELM = System.getenv().getOrDefault("HELM", "helm");
     private static final String OVERLAY = "gitops/overlays/production";
 
-    /** The values that turn on what the production overlay has by default. */
+    /** The values that turn the defaults off. All tests begin with them, unless they clear {@link #baseValues}. */
+    private static final String BARE = """
+            {store: {storage: 1Gi}, tls: {enabled: false}, backup: {enabled: false, s3Secret: none},
+             etcd: {enabled: false}, rollout: {automatic: false}, separateNodes: false}""";
+
+    /** The values that turn on what the template of the production overlay has. */
     private static final String PRODUCTION =
             "{rollout: {automatic: true, diskSize: 1Gi}, backup: {enabled: true}, etcd: {enabled: true}}";
 
@@ -41,6 +48,7 @@ class ChartTest {
     Path directory;
 
     private Path chart = ROOT.resolve("gitops/helm");
+    private String baseValues = BARE;
 
     @BeforeEach
     void copyManifests() throws Exception {
@@ -51,7 +59,56 @@ class ChartTest {
     }
 
     @Test
-    void defaultsEqualTheTrialWithTokensAndNetworkPolicies() throws Exception {
+    void theDefaultsAreThoseOfProduction() throws Exception {
+        baseValues = "{backup: {s3Secret: ashlar-s3}}";
+        replace(inOverlay("settings.yaml"), "disk-size: 1Gi", "disk-size: 4Gi");
+        Rendering expected = overlay("production/tls", "production/s3", "components/separate-nodes");
+        ((ObjectNode) expected.only("StatefulSet/store").findParent("storage")).put("storage", "4Gi");
+
+        assertSame(helm("{rollout: {diskSize: 4Gi}}"), expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{}",
+                "{backup: {enabled: true, s3: {enabled: true}}, makeTokens: false}",
+                "{backup: {s3Secret: none, s3: {enabled: true}}}",
+                "{backup: {s3Secret: none}, makeTokens: false}"
+            })
+    void valuesOfTheLastReleaseFailWithThoseThatKeepItsBehaviour(String values) throws Exception {
+        baseValues = "{}";
+
+        Ended ended = Programs.run(directory, Map.of(), template(values).toArray(String[]::new));
+
+        assertThat(ended.code()).isEqualTo(1);
+        assertThat(ended.text()).contains("backup.s3Secret=NAME", "backup.s3Secret=none", "createSecrets");
+        String advised = ended.text().replaceAll("(?s).*do not set:\n\n|\n\nUse --debug.*", "");
+        assertThat(helm(advised, "{backup: {s3Secret: none}}")).isEqualTo(helm(BARE));
+    }
+
+    /** Regression: under Argo CD each rendering had new tokens, and a rollback brought revoked ones back. */
+    @Test
+    void aJobCreatesTheSecretsAndCanChangeNone() throws Exception {
+        String values = "{tls: {enabled: true}, clusterDomain: example.org}";
+
+        Rendering rendered = helm(values);
+
+        assertThat(rendered).isEqualTo(helm(values));
+        assertThat(rendered.objects()).map(Rendering::id).noneMatch(id -> id.startsWith("Secret/"));
+        assertThat(rendered.only("Job").findValue("args"))
+                .map(JsonNode::asText)
+                .containsExactly("secrets", "--tls", "example.org");
+        assertThat(rendered.only("Role/secrets").findValues("verbs")).hasToString("[[\"get\"], [\"create\"]]");
+        JsonNode withCertManager =
+                helm(values, "{tls: {certManager: {enabled: true}}}").only("Job");
+        assertThat(withCertManager.findValue("args")).map(JsonNode::asText).containsExactly("secrets");
+        assertThat(Rendering.id(withCertManager)).isNotEqualTo(Rendering.id(rendered.only("Job")));
+        assertThat(helm("{createSecrets: false}").objects()).noneMatch(ChartTest::createsSecrets);
+    }
+
+    @Test
+    void theBareChartEqualsTheTrialWithTokensAndNetworkPolicies() throws Exception {
         Path trial = directory.resolve("gitops/try/kustomization.yaml");
         replace(trial, "  - namespace.yaml\n", "");
         Files.writeString(trial, Files.readString(trial).replaceAll("(?s)patches:.*", """
@@ -101,7 +158,7 @@ class ChartTest {
                           clientCertificates: true
                           keyspaces: {team-a: {quota: 2GiB, rate: 1000000, retention: 1h}, team-b: {quota: 128MiB, retention: 1h}, team-c: {retention: 0}}
                         tls: {enabled: true, certManager: {enabled: true}}
-                        backup: {enabled: true, s3: {enabled: true}, continuous: {enabled: true}}
+                        backup: {enabled: true, s3Secret: ashlar-s3, continuous: {enabled: true}}
                         restore: {enabled: true}
                         monitoring: {enabled: true}
                         storageClass: gp3
@@ -211,8 +268,8 @@ class ChartTest {
     void theRestoreOfAStoppedClusterOnlyVerifies() throws Exception {
         Rendering stopped = helm("{stopped: true, backup: {enabled: true}, restore: {enabled: true, file: a.backup}}");
 
-        assertThat(stopped.only("Job").at("/metadata/name").asText()).isEqualTo("verify-backup");
-        assertThat(stopped.only("Job").findValue("args"))
+        assertThat(stopped.objects()).map(Rendering::id).doesNotContain("Job/restore");
+        assertThat(stopped.only("Job/verify-backup").findValue("args"))
                 .map(JsonNode::asText)
                 .containsExactly("restore", "/backup/a.backup", "--verify");
     }
@@ -227,7 +284,7 @@ class ChartTest {
                   tolerations: [{key: storage, operator: Exists}]
                   priorityClassName: high
                 coordinator: {podAnnotations: {inject: false}, tolerations: [{key: own}], priorityClassName: higher}
-                backup: {enabled: true, s3: {enabled: true}, continuous: {enabled: true}}
+                backup: {enabled: true, s3Secret: ashlar-s3, continuous: {enabled: true}}
                 restore: {enabled: true}
                 """);
 
@@ -288,7 +345,6 @@ class ChartTest {
         assertSame(helm(PRODUCTION, "{restore: {enabled: true}}"), overlay("production/restore"));
     }
 
-    /** With {@code --reuse-values}, the values of release 0.1.0 stand in the place of the chart's own defaults. */
     @Test
     void aWholeNumberIsATag() throws Exception {
         assertThat(helm("{image: {tag: 20260131}}")
@@ -298,12 +354,14 @@ class ChartTest {
                 .endsWith("/store:20260131");
     }
 
+    /** With {@code --reuse-values}, the values of the installed release stand in the place of the chart's defaults. */
     @Test
-    void releasedValuesKeepWorkingAlsoAsTheOnlyDefaults() throws Exception {
+    void theTemplatesWorkWithoutTheDefaultsOfValuesYaml() throws Exception {
         String released = """
                 image: {registry: docker.io/you, prefix: ashlar-, tag: null, pullSecret: login}
                 auth: false
-                makeTokens: true
+                createSecrets: true
+                backup: {s3Secret: none}
                 store: {replicas: 2, storage: null}
                 coordinator: {replicas: null, storage: 3Gi, env: {ASHLAR_SHARDS: 6}}
                 storageClass: null
@@ -318,52 +376,21 @@ class ChartTest {
                 .containsAllEntriesOf(Map.of(
                         "ASHLAR_AUTH", "off", "ASHLAR_SHARDS", "6", "ASHLAR_EXPECT", "3", "ASHLAR_EXPECT_STORES", "2"));
         assertThat(rendered.only("ServiceAccount/store").toString()).contains("login");
-        assertThat(rendered.only("Secret").get("stringData").fieldNames())
-                .toIterable()
-                .contains("admin-token", "backup-token", "peer-token", "tokens.json");
+        assertThat(rendered.only("Job").toString()).contains("docker.io/you/ashlar-store", "login");
 
         chart = directory.resolve("gitops/helm");
         Files.writeString(chart.resolve("values.yaml"), released);
+        baseValues = "{}";
         assertSame(helm("{}"), rendered);
     }
 
     @Test
-    void mistakesThatTheReleaseAcceptedRenderAsBeforeWithAWarning() throws Exception {
-        String values = "{name: x, image: {policy: x}, store: {replicas: 0, resource: {}}, coordinator: {replicas: 2}}";
-
-        Rendering rendered = helm(values);
-
-        assertThat(rendered.only("StatefulSet/store").at("/spec/replicas").asInt())
-                .isEqualTo(3);
-        assertThat(rendered.only("StatefulSet/coordinator").at("/spec/replicas").asInt())
-                .isEqualTo(2);
-        assertThat(notes(values))
-                .contains("no value name,", "no value image.policy,", "no value store.resource,")
-                .contains("store.replicas=0", "even number of coordinators");
-        assertThat(notes("{}")).contains("Ashlar starts").doesNotContain("WARNING");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "null,256MiB,false",
-        "null,257MiB,true",
-        "4.5Gi,2GiB,false",
-        "4.5G,2Gi,true",
-        "5000000000,2Gi,false",
-        "100Mi,0,false"
-    })
-    void warnsWhenAQuotaDoesNotFitTheClaim(String claim, String quota, boolean warns) throws Exception {
-        String notes = notes("{store: {storage: %s}, etcd: {enabled: true, keyspaces: {a: {quota: %s}, b: null}}}"
-                .formatted(claim, quota));
-
-        assertThat(notes.contains("fills up before the quota of a")).as(notes).isEqualTo(warns);
-    }
-
-    @Test
-    void theWarningAboutAQuotaCountsTheLogReserve() throws Exception {
-        assertThat(notes("{store: {storage: 4.5Gi}, etcd: {enabled: true, keyspaces: {a: {quota: 2GiB}}},"
-                        + " backup: {enabled: true, s3: {enabled: true}, continuous: {enabled: true}}}"))
-                .contains("fills up before the quota of a", "twice its data and one GiB");
+    void theNotesNameWhatTheUserMustStillDo() throws Exception {
+        assertThat(notes("{coordinator: {replicas: 2}}")).contains("even number of coordinators");
+        assertThat(notes("{tls: {enabled: true}}")).contains("admin-token", "Renew it within a year");
+        assertThat(notes("{tls: {enabled: true}, createSecrets: false}"))
+                .contains("until you have created the Secret ashlar-auth, and ashlar-tls");
+        assertThat(notes("{}")).contains("Ashlar starts").doesNotContain("even number", "Renew");
     }
 
     @Test
@@ -436,7 +463,14 @@ class ChartTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             {backup: {resource: {}}}                                 | resource
+            {backups: {enabled: true}}                               | backups
+            {image: {policy: x}}                                     | policy
+            {store: {resource: {}}}                                  | resource
+            {store: {replicas: 0}}                                   | replicas
             {store: {replicas: -1}}                                  | replicas
+            {backup: {s3Secret: 's3://bucket'}}                      | s3Secret
+            {backup: {s3Secret: ashlar-s3}}                          | backup.enabled=true
+            {backup: {enabled: true, continuous: {enabled: true}}}   | needs a bucket
             {image: {tag: 1.10}}                                     | write it in quotes
             {store: {env: {ASHLAR_ETCD_PORT: 2379}}}                 | etcd.enabled=true
             {etcd: {keyspaces: {a: {}}}}                             | etcd.enabled=true
@@ -479,7 +513,7 @@ class ChartTest {
     private List<String> template(String... values) throws Exception {
         List<String> command = new ArrayList<>(
                 List.of(HELM, "template", "ashlar", chart.toString(), "-n", "ashlar", "--kube-version=1.32.0"));
-        for (String text : values) {
+        for (String text : Stream.concat(Stream.of(baseValues), Stream.of(values)).toList()) {
             command.add("--values=" + Files.writeString(Files.createTempFile(directory, "values", ".yaml"), text));
         }
         return command;
@@ -527,7 +561,7 @@ class ChartTest {
         theirs.forEach((id, object) -> assertThat((Object) ours.get(id)).as(id).isEqualTo(object));
     }
 
-    /** The objects by id, without the chart's random tokens and Helm's annotation, with unordered lists sorted. */
+    /** The objects by id, without the chart's Job for Secrets and Helm's annotation, with unordered lists sorted. */
     private static Map<String, JsonNode> comparable(Rendering rendering) {
         Map<String, JsonNode> objects = new TreeMap<>();
         for (JsonNode object : rendering.objects()) {
@@ -543,8 +577,12 @@ class ChartTest {
             }
             assertThat(objects.put(Rendering.id(object), object)).isNull();
         }
-        objects.remove("Secret/ashlar-auth");
+        objects.values().removeIf(ChartTest::createsSecrets);
         return objects;
+    }
+
+    private static boolean createsSecrets(JsonNode object) {
+        return object.at("/metadata/name").asText().matches("secrets(-.*)?");
     }
 
     private static void sortByName(ArrayNode list) {

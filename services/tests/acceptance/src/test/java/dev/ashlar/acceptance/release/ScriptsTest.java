@@ -66,7 +66,7 @@ class ScriptsTest {
 
     private static final String FUNCTIONS = """
             ashlar() { "$JAVA" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -jar "$BUILD/services/tools/cli/target/ashlar.jar" --timeout 60s "$@"; }
-            tokens() { "$BUILD/gitops/components/auth/make-tokens" "$@" > /dev/null && "$BUILD/gitops/components/auth/make-tokens" --list secret; }
+            tokens() { "$BUILD/gitops/components/auth/make-tokens" $OFFLINE "$@" > /dev/null && "$BUILD/gitops/components/auth/make-tokens" $OFFLINE --list secret; }
             exec 2> errors
             """;
 
@@ -111,6 +111,8 @@ class ScriptsTest {
         Path folder = Files.createTempDirectory(directory, "run");
         Map<String, String> environment = new HashMap<>(variables);
         environment.put("BUILD", build.toString());
+        // The changelog has this break: without a Kubernetes cluster, make-tokens needs an option.
+        environment.put("OFFLINE", build.equals(LocalCluster.home()) ? "--offline" : "");
         environment.put(
                 "JAVA", Path.of(System.getProperty("java.home"), "bin", "java").toString());
         List<String> outputs = new ArrayList<>();

@@ -82,7 +82,8 @@ public record Readiness(Optional<String> endpoint, boolean canConnect, boolean n
         }
         if (setup.getNeedsToken() && !setup.getTokenExists()) {
             warnings.add("the cluster requires tokens, and only administrators have one for this keyspace. Run"
-                    + " `gitops/components/auth/make-tokens secret CLIENT:write@" + keyspace
+                    + " `gitops/components/auth/make-tokens " + (setup.getOnKubernetes() ? "" : "--offline ")
+                    + "secret CLIENT:write@" + keyspace
                     + (setup.getOnKubernetes() ? " | sh`" : "`") + " for each client.");
         }
         return warnings;
