@@ -87,6 +87,31 @@ class ChartTest {
         assertThat(helm(advised, "{backup: {s3Secret: none}}")).isEqualTo(helm(BARE));
     }
 
+    /** A copy of the chart takes the running stores from the values, in place of the API server. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            3 | {}                                                 | ''
+            3 | {tls: {enabled: true}}                             | a change needs a stop
+            3 | {tls: {enabled: true}, stopped: true}              | ''
+            0 | {tls: {enabled: true}}                             | ''
+            3 | {store: {storage: 4Gi}}                            | Set store.storage=1Gi
+            """)
+    void anUpgradeThatWouldBeHalfAppliedIsRefused(int pods, String values, String reason) throws Exception {
+        ObjectNode stores = (ObjectNode) helm().only("StatefulSet/store");
+        stores.withObject("/status").put("replicas", pods);
+        chart = directory.resolve("gitops/helm");
+        replace(
+                chart.resolve("templates/checks.yaml"),
+                "lookup \"apps/v1\" \"StatefulSet\" .Release.Namespace \"store\"",
+                ".Values.global.stores");
+
+        List<String> command = template(values, "{\"global\": {\"stores\": " + stores + "}}");
+        Ended ended = Programs.run(directory, Map.of(), command.toArray(String[]::new));
+
+        assertThat(ended.code()).as(ended.text()).isEqualTo(reason.isEmpty() ? 0 : 1);
+        assertThat(ended.text()).contains(reason);
+    }
+
     /** Regression: under Argo CD each rendering had new tokens, and a rollback brought revoked ones back. */
     @Test
     void aJobCreatesTheSecretsAndCanChangeNone() throws Exception {
