@@ -20,8 +20,7 @@ team() { # CALL BODY EXPECTED: of etcd's JSON gateway in the keyspace
   [[ $response == 200*"$3"* ]] || { echo "$response"; return 1; }
 }
 
-k create namespace "$namespace" > /dev/null
-change_secret tls/make-certificates # the Job leaves this Secret alone
+make_release_certificate
 with_options "store.tag=$old"
 connect_to_release
 eventually 120 "first write" put "$(service_url)" drill/options kept
