@@ -123,16 +123,16 @@ check_destination() {
 # Argo CD's health check
 
 plan_health_check() {
-  local present wanted effect='adds a health check for the StatefulSets'
+  local present wanted effect="adds Ashlar's health check"
   [ "$health_check" != skip ] || return 0
-  if ! present=$(object_field "$argocd" configmap/argocd-cm '{.data}') || ! wanted=$(health_patch --dry-run=client -o 'jsonpath={.data}'); then
+  if ! present=$(object_field "$argocd" configmap/argocd-cm '{.data}') || ! write_health_patch || ! wanted=$(health_patch --dry-run=client -o 'jsonpath={.data}'); then
     install_refused "cannot read argocd-cm in $argocd: correct argocd= in $production/bootstrap, or add --no-health-check"
   fi
   [ "$present" != "$wanted" ] || health_check=current
   [ "$health_check" = ask ] || return 0
-  [[ $present != *health.apps_StatefulSet* ]] || effect='REPLACES YOUR OWN health check for the StatefulSets'
-  [[ $present != *status.ashlar.dev* ]] || effect="replaces another version of Ashlar's health check, with any edits of yours, for the StatefulSets"
-  say "a patch of argocd-cm $effect of all applications. Without it, Argo CD can show Healthy for a cluster that has no quorum"
+  [[ $present != *health.apps_StatefulSet* ]] || effect="puts Ashlar's health check before YOUR OWN, which still judges other StatefulSets"
+  [[ $present != *status.ashlar.dev* ]] || effect="replaces another version of Ashlar's health check, with any edits in Ashlar's part"
+  say "a patch of argocd-cm $effect. Without it, Argo CD can show Healthy for a cluster that has no quorum"
   has_terminal || install_refused "there is no terminal to ask: add --yes to patch argocd-cm, or --no-health-check"
   ask 'Patch argocd-cm? [y/N]'
   case $reply in
@@ -141,12 +141,21 @@ plan_health_check() {
   esac
 }
 
-health_patch() { kube_loud -n "$argocd" patch configmap argocd-cm --patch-file "$own_manifests/argocd/health.yaml" "$@"; }
+present_health_check() { object_field "$argocd" configmap/argocd-cm '{.data.resource\.customizations\.health\.apps_StatefulSet}'; }
+health_patch() { kube_loud -n "$argocd" patch configmap argocd-cm --patch-file "$scratch/health.yaml" "$@"; }
+
+# Argo CD has one script for all StatefulSets. Ashlar's last line is for those of others, and an earlier script takes its place.
+write_health_patch() {
+  local others marker=$'-- The StatefulSets of other applications:\n'
+  others=$(present_health_check) || return
+  others=${others#*"$marker"}
+  [[ -n $others && $others != *status.ashlar.dev* ]] || others='return builtin()'
+  { sed '$d' "$own_manifests/argocd/health.yaml"; printf '    %s\n' "${others//$'\n'/$'\n    '}"; } > "$scratch/health.yaml"
+}
 
 patch_health_check() {
   local earlier file
-  earlier=$(object_field "$argocd" configmap/argocd-cm '{.data.resource\.customizations\.health\.apps_StatefulSet}') ||
-    install_refused "cannot read argocd-cm in $argocd"
+  earlier=$(present_health_check) || install_refused "cannot read argocd-cm in $argocd"
   if [ -n "$earlier" ]; then
     file=$(git rev-parse --absolute-git-dir)/health-check-$(date -u +%Y%m%d-%H%M%S).lua
     printf '%s\n' "$earlier" > "$file"

@@ -35,6 +35,13 @@ rules:
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [coordinator], verbs: [get, patch]}
   - {apiGroups: [batch], resources: [cronjobs], resourceNames: [backup], verbs: [get]}
   - {apiGroups: [batch], resources: [jobs], verbs: [list]}
+  - apiGroups: ['']
+    resources: [pods]
+    verbs: [get]
+    resourceNames:
+      {{- range until 9 }}
+      - coordinator-{{ . }}
+      {{- end }}
 {{- range list "rollout" "health" }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

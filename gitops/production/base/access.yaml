@@ -41,6 +41,12 @@ rules:
   - {apiGroups: [batch], resources: [cronjobs], resourceNames: [backup], verbs: [get]}
   # A CronJob's status does not show failures, and its Jobs have no fixed names.
   - {apiGroups: [batch], resources: [jobs], verbs: [list]}
+  # Only a pod's status tells that its image does not exist.
+  - apiGroups: ['']
+    resources: [pods]
+    verbs: [get]
+    resourceNames: [coordinator-0, coordinator-1, coordinator-2, coordinator-3, coordinator-4, coordinator-5,
+                    coordinator-6, coordinator-7, coordinator-8]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -81,7 +81,7 @@ becomes_healthy
 component_on stop
 push "Stop"
 eventually 300 "all pods are gone" no_pods
-wait_app store 120
+eventually 120 "Argo CD shows the stop" health_is Suspended
 component_off stop
 push_replicas coordinator 5
 becomes_healthy

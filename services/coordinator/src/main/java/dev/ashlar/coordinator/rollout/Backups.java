@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.ashlar.common.cluster.BackupStatus;
+import dev.ashlar.common.cluster.ClusterView;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -68,7 +69,7 @@ record Backups(BackupStatus status, List<String> warnings) {
         try {
             if (now.isAfter(BackupSchedule.deadline(
                     schedule, cronJob.at("/spec/timeZone").asText(""), since))) {
-                warnings.add("backup_overdue: no backup has succeeded since " + since + ". "
+                warnings.add(ClusterView.BACKUP_OVERDUE + "no backup has succeeded since " + since + ". "
                         + (cronJob.at("/spec/suspend").asBoolean()
                                 ? "The CronJob backup is suspended; resume it"
                                 : "See the events and the Jobs of the CronJob backup"));

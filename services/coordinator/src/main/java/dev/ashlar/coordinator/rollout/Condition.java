@@ -22,10 +22,11 @@ record Condition(Cause cause, String message) {
     private static final String MESSAGE = HEALTH + "-message";
     private static final String GENERATION = HEALTH + "-generation";
     private static final String REVISION = HEALTH + "-revision";
+    private static final String QUORUM = HEALTH + "-quorum";
     private static final int MESSAGE_CHARS_MAX = 600;
 
     /** The values that remove the annotations. */
-    static final Map<String, String> ABSENT = Map.of(HEALTH, "", CAUSE, "", MESSAGE, "", GENERATION, "", REVISION, "");
+    static final Map<String, String> ABSENT = Map.of(HEALTH, "", CAUSE, "", MESSAGE, "", GENERATION, "", REVISION, "", QUORUM, "");
 
     enum Cause {
         SERVING,
@@ -34,7 +35,9 @@ record Condition(Cause cause, String message) {
         KEYS_UNKNOWN,
         NO_QUORUM,
         TOO_FEW_STORES,
-        TOO_FEW_COORDINATORS;
+        TOO_FEW_COORDINATORS,
+        POD_FAILING,
+        CERTIFICATE;
 
         String word() {
             return RolloutStatus.word(this).replace('_', '-');
@@ -66,23 +69,31 @@ record Condition(Cause cause, String message) {
         return switch (cause) {
             case SERVING -> "healthy";
             case STARTING, RESTORING, KEYS_UNKNOWN -> "progressing";
-            case NO_QUORUM, TOO_FEW_STORES, TOO_FEW_COORDINATORS -> "degraded";
+            case NO_QUORUM, TOO_FEW_STORES, TOO_FEW_COORDINATORS, POD_FAILING, CERTIFICATE -> "degraded";
         };
     }
 
     /** The warning for the cluster's status, which shows the other causes already. */
     Optional<String> warning() {
-        return Optional.of(cause.word().replace('-', '_') + ": " + message).filter(_ -> cause.isTooFewPods());
+        return Optional.of(cause.word().replace('-', '_') + ": " + message).filter(_ -> cause.isTooFewPods() || cause == Cause.POD_FAILING);
     }
 
-    /** @param revision the revision of the writer's own pod */
-    Map<String, String> annotations(JsonNode coordinators, String revision) {
+    /**
+     * The annotations of this condition. They include the coordinators' quorum while that many pods are ready, and Argo CD
+     * shows Degraded when fewer are. Coordinators that start, or wait for a restore, are not ready, and leave it out.
+     *
+     * @param revision the revision of the writer's own pod
+     * @param voters the number of coordinators that vote
+     */
+    Map<String, String> annotations(JsonNode coordinators, String revision, int voters) {
+        int quorum = voters / 2 + 1;
         return Map.of(
                 HEALTH, health(),
                 CAUSE, cause.word(),
                 MESSAGE, message,
                 GENERATION, Long.toString(generation(coordinators)),
-                REVISION, revision);
+                REVISION, revision,
+                QUORUM, coordinators.at("/status/readyReplicas").asInt() >= quorum ? Integer.toString(quorum) : "");
     }
 
     private static long generation(JsonNode set) {

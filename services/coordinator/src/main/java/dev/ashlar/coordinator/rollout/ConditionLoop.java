@@ -2,6 +2,7 @@ package dev.ashlar.coordinator.rollout;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,7 @@ public final class ConditionLoop {
     private static final int ALL_SHARDS_EVERY_TURNS = 15;
 
     private final Vertx vertx;
+    private final Access access;
     private final ObjectMapper json;
     private final Control control;
     private final ClusterGroup group;
@@ -56,6 +58,7 @@ public final class ConditionLoop {
 
     private ConditionLoop(Vertx vertx, Access access, ObjectMapper json, Control control, ClusterGroup group) {
         this.vertx = vertx;
+        this.access = access;
         this.json = json;
         this.control = control;
         this.group = group;
@@ -151,13 +154,24 @@ public final class ConditionLoop {
         if (rule.isEmpty()) {
             rule = Optional.of(new ConditionRule(Condition.inherited(own.get()), seen.nowMs()));
         }
-        Condition before = rule.get().last();
-        Condition condition = rule.get().next(facts(kubernetes, stores.get(), own.get(), seen, before), seen.nowMs());
+        Facts facts = facts(kubernetes, stores.get(), own.get(), seen, rule.get().last());
+        Condition before = Condition.inherited(own.get());
+        Condition condition = faults(kubernetes, stores.get(), own.get()).over(rule.get().next(facts, seen.nowMs()), before);
         if (!condition.equals(before)) {
             LOG.infof("The cluster is %s. %s", condition.health(), condition.message());
         }
         warning = condition.warning();
-        resources.annotate(path, own.get(), condition.annotations(own.get(), environment.get(POD_REVISION)));
+        resources.annotate(path, own.get(), condition.annotations(own.get(), environment.get(POD_REVISION), group.status().voters().size()));
+    }
+
+    private Faults faults(StatefulSets kubernetes, JsonNode stores, JsonNode own) throws IOException, InterruptedException {
+        long nowS = Instant.now().getEpochSecond();
+        List<Faults.DownPod> down = new ArrayList<>(kubernetes.downPods(own, nowS));
+        // An automatic rollout reports its own failing pods, and takes them back.
+        if (!StatefulSets.isAutomatic(stores)) {
+            down.addAll(kubernetes.downPods(stores, nowS));
+        }
+        return new Faults(down, access.warnings());
     }
 
     private Facts facts(StatefulSets kubernetes, JsonNode stores, JsonNode own, Control.Seen seen, Condition before)

@@ -58,7 +58,9 @@ final class ConditionRule {
     private long decidedMs;
 
     ConditionRule(Condition inherited, long nowMs) {
-        last = inherited;
+        // A report of Faults does not tell whether the cluster has served.
+        boolean isOfFaults = inherited.cause() == Cause.POD_FAILING || inherited.cause() == Cause.CERTIFICATE;
+        last = isOfFaults ? Condition.STARTING : inherited;
         decidedMs = nowMs;
     }
 

@@ -12,9 +12,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.ashlar.coordinator.rollout.verdict.PodSample;
 
-/** A pod as the API server returns it. Its status also tells about its log and its node, which the Role cannot read. */
-record PodJson(JsonNode pod, long nowS) {
-    private static final String STORE = "store";
+/**
+ * A pod as the API server returns it. Its status also tells about its log and its node, which the Role cannot read.
+ *
+ * @param service the name of its main container: {@code store} or {@code coordinator}
+ */
+record PodJson(JsonNode pod, String service, long nowS) {
     private static final String STOPPED_GATE = "ashlar.dev/stopped";
     private static final int EXCERPT_CHARS_MAX = 380;
 
@@ -27,7 +30,7 @@ record PodJson(JsonNode pod, long nowS) {
     Pod toPod(int ordinal, JsonNode set) {
         Map<String, Integer> ports = new HashMap<>();
         for (JsonNode port :
-                Resources.entry(pod.at("/spec/containers"), "name", STORE).path("ports")) {
+                Resources.entry(pod.at("/spec/containers"), "name", service).path("ports")) {
             ports.put(port.path("name").asText(), port.path("containerPort").asInt());
         }
         return new Pod(
@@ -35,13 +38,19 @@ record PodJson(JsonNode pod, long nowS) {
                 pod.at("/metadata/uid").asText(),
                 pod.at("/metadata/labels/controller-revision-hash").asText(),
                 state(),
-                store().path("restartCount").asInt(),
+                main().path("restartCount").asInt(),
                 cause(),
                 hasLostNode(),
                 created(pod).compareTo(created(set)) < 0,
                 condition("Ready").path("lastTransitionTime").asText(),
                 pod.at("/status/podIP").asText(),
                 ports);
+    }
+
+    /** Empty if the pod is ready or stopping. */
+    Optional<Faults.DownPod> ifDown() {
+        return Optional.of(new Faults.DownPod(pod.at("/metadata/name").asText(), state(), cause()))
+                .filter(down -> !Set.of("ready", "stopping").contains(down.state()));
     }
 
     private String state() {
@@ -52,7 +61,7 @@ record PodJson(JsonNode pod, long nowS) {
                 .isObject()) {
             return Pod.STOPPED;
         }
-        String waiting = store().at("/state/waiting/reason").asText();
+        String waiting = main().at("/state/waiting/reason").asText();
         if (PodSample.isFatal(waiting)) {
             return waiting;
         }
@@ -66,7 +75,7 @@ record PodJson(JsonNode pod, long nowS) {
                 && !reason(condition("Ready")).equals("ReadinessGatesNotReady");
         return isSilent
                 || reason(condition("DisruptionTarget")).equals("TerminationByKubelet")
-                || ENDED_WITH_NODE.contains(reason(termination(store())));
+                || ENDED_WITH_NODE.contains(reason(termination(main())));
     }
 
     private String cause() {
@@ -81,7 +90,7 @@ record PodJson(JsonNode pod, long nowS) {
                         cause(other)
                                 .map(text -> "container " + other.path("name").asText() + ": " + text)
                                 .stream());
-        return cause(store()).or(ofOthers::findFirst).orElse("");
+        return cause(main()).or(ofOthers::findFirst).orElse("");
     }
 
     private Optional<String> cause(JsonNode container) {
@@ -128,8 +137,8 @@ record PodJson(JsonNode pod, long nowS) {
         return now.isObject() ? now : container.at("/lastState/terminated");
     }
 
-    private JsonNode store() {
-        return Resources.entry(pod.at("/status/containerStatuses"), "name", STORE);
+    private JsonNode main() {
+        return Resources.entry(pod.at("/status/containerStatuses"), "name", service);
     }
 
     private JsonNode condition(String type) {

@@ -81,7 +81,7 @@ final class StatefulSets {
     private Optional<Pod> read(int ordinal, JsonNode set, long nowS) throws IOException, InterruptedException {
         return resources
                 .get(resources.corePath("pods/" + Pod.missing(ordinal).name()))
-                .map(found -> new PodJson(found, nowS).toPod(ordinal, set));
+                .map(found -> new PodJson(found, "store", nowS).toPod(ordinal, set));
     }
 
     /** Reads the pods by name, since a Role cannot restrict a list to them. */
@@ -91,6 +91,27 @@ final class StatefulSets {
             pods.add(read(ordinal, set, nowS).orElse(Pod.missing(ordinal)));
         }
         return pods;
+    }
+
+    /** The pods of either StatefulSet that are down, as far as the Roles name them. */
+    List<Faults.DownPod> downPods(JsonNode set, long nowS) throws IOException, InterruptedException {
+        String service = set.at("/metadata/name").asText();
+        int replicas = set.at("/spec/replicas").asInt();
+        List<Faults.DownPod> down = new ArrayList<>();
+        if (set.at("/status/readyReplicas").asInt() >= replicas) {
+            return down;
+        }
+        try {
+            for (int ordinal = 0; ordinal < replicas; ordinal++) {
+                resources
+                        .get(resources.corePath("pods/" + service + "-" + ordinal))
+                        .flatMap(pod -> new PodJson(pod, service, nowS).ifDown())
+                        .ifPresent(down::add);
+            }
+            return down;
+        } catch (Resources.Forbidden unnamed) {
+            return down;
+        }
     }
 
     StoreSet withPods(JsonNode set, long nowS) throws IOException, InterruptedException {

@@ -146,7 +146,7 @@ class ConditionRuleTest {
         Condition written = after(GRACE_MS, down);
         ObjectNode set = new ObjectMapper().createObjectNode();
         set.withObject("/metadata").put("generation", 4);
-        written.annotations(set, "revision").forEach(set.withObject("/metadata/annotations")::put);
+        written.annotations(set, "revision", 3).forEach(set.withObject("/metadata/annotations")::put);
 
         rule = new ConditionRule(Condition.inherited(set), nowMs);
         assertThat(after(0, down)).isEqualTo(written);
@@ -156,6 +156,16 @@ class ConditionRuleTest {
 
         set.withObject("/metadata").put("generation", 6);
         assertThat(Condition.inherited(set)).isEqualTo(Condition.STARTING);
+    }
+
+    /** Coordinators that start, or wait for a restore, are not ready, and that is no outage. */
+    @ParameterizedTest
+    @CsvSource({"3, 0, ''", "3, 1, ''", "3, 2, 2", "5, 5, 3", "1, 1, 1"})
+    void theQuorumIsReportedOnlyWhileItIsReady(int voters, int ready, String quorum) {
+        ObjectNode set = new ObjectMapper().createObjectNode();
+        set.withObject("/status").put("readyReplicas", ready);
+
+        assertThat(Condition.SERVING.annotations(set, "revision", voters)).containsEntry("status.ashlar.dev/health-quorum", quorum);
     }
 
     /** The condition when the facts have lasted for this time. */

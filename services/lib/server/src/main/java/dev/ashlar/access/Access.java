@@ -247,9 +247,10 @@ public final class Access implements AutoCloseable {
                 .noneMatch(last -> last.isOverdue(nowNanos));
     }
 
-    /** Problems of this process with its logins and its peers, for the warnings in the cluster's status. */
+    /** Problems of this process with its certificates, logins and peers, for the warnings in the cluster's status. */
     public List<String> warnings() {
         return Stream.of(
+                        certificates().map(Certificates::warnings).orElse(List.of()),
                         reloadsRights() ? List.<String>of() : List.of(STALLED_RELOAD),
                         logins.map(Logins::warnings).orElse(List.of()),
                         peers.senders().warnings())

@@ -76,6 +76,19 @@ class StatusTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"backup_overdue, 1", "certificate_critical, 1", "logins_broken, 1", "certificate_expiring, 0", "backup_failed, 0"})
+    void someWarningsFailTheCheck(String code, int exit) {
+        try (FakeStore healthy = new FakeStore()
+                .answers(200, "{\"health\":\"ok\",\"warnings\":[\"" + code + ": the cure\"]}")
+                .answers(200, "{\"keyspaces\":[]}")) {
+            Ran ran = Ran.ashlar("status", "--check", "-e", healthy.url());
+
+            assertThat(ran.exit()).isEqualTo(exit);
+            assertThat(ran.out()).contains(code + ": the cure");
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({"true, last backup: 30 h ago (", "false, last backup: none since the CronJob was created 30 h ago ("})
     void showsTheAgeOfTheLastBackup(boolean hasSucceeded, String line) {
         long thenMs = Instant.now().minus(Duration.ofHours(30)).toEpochMilli();

@@ -10,7 +10,9 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.CertificateNotYetValidException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
@@ -82,7 +84,22 @@ public final class Tls {
     /** Whether the failure means that the server's certificate is from a CA that is not trusted. */
     static boolean untrusted(IOException failure) {
         String text = String.valueOf(failure.getMessage());
-        return failure instanceof SSLException && (text.contains("PKIX") || text.contains("certification path"));
+        return failure instanceof SSLException && (text.contains("PKIX") || text.contains("certification path"))
+                && dateProblem(failure).isEmpty();
+    }
+
+    /** The advice for a certificate of a trusted CA that is outside its validity period. */
+    private static Optional<String> dateProblem(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateExpiredException) {
+                return Optional.of("its certificate has expired (" + cause.getMessage()
+                        + "); renew the server's certificate, or correct this machine's clock");
+            }
+            if (cause instanceof CertificateNotYetValidException) {
+                return Optional.of("its certificate is not valid yet (" + cause.getMessage() + "); check this machine's clock");
+            }
+        }
+        return Optional.empty();
     }
 
     /** Describes a failure, with advice, if TLS may be its cause; otherwise empty. */
@@ -93,7 +110,7 @@ public final class Tls {
                     ? ": its certificate is from a CA that is not trusted"
                     : text.contains("plaintext") || text.contains("unrecognized SSL message")
                             ? ": it does not use TLS; use http://"
-                            : ": " + text;
+                            : ": " + dateProblem(failure).orElse(text);
             return Optional.of("no TLS connection" + advice);
         }
         if (Stream.of("received no bytes", "Connection reset", "Invalid status line", ALERT)

@@ -32,11 +32,16 @@ public record ClusterView(
     /** Beginning of the line in {@link #problems} with the progress of the migration of old data, or its obstacle. */
     public static final String MIGRATING = "closed for the migration to data format 4: ";
 
-    /**
-     * Beginning of the {@link #warnings} about logins that cannot work, such as an invalid line in the file
-     * {@code access}. They fail {@code ashlar status --check}.
-     */
+    /** Beginning of the {@link #warnings} about logins that cannot work, as by an invalid line in the file {@code access}. */
     public static final String LOGINS_BROKEN = "logins_broken: ";
+
+    /** Beginning of the warning about a certificate that has expired, or is about to. */
+    public static final String CERTIFICATE_CRITICAL = "certificate_critical: ";
+
+    public static final String BACKUP_OVERDUE = "backup_overdue: ";
+
+    /** Beginnings of the warnings that fail {@code ashlar status --check}. */
+    public static final List<String> FAILING_WARNINGS = List.of(LOGINS_BROKEN, CERTIFICATE_CRITICAL, BACKUP_OVERDUE);
 
     public ClusterView {
         timeline = timeline == null ? Timeline.NONE : timeline;

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 
 import io.vertx.core.Vertx;
@@ -73,6 +74,7 @@ public final class Certificates implements AutoCloseable {
             Thread.ofPlatform().daemon().name("certificates").factory());
     private volatile Optional<ClientAuthorities> clients = Optional.empty();
     private volatile Pem current;
+    private volatile List<String> warnings = List.of();
     private List<String> lastProblems = List.of();
 
     private Certificates(Path directory, Pem first) throws IOException {
@@ -147,7 +149,7 @@ public final class Certificates implements AutoCloseable {
 
     /** The earliest expiry time in this process's certificate chain, in seconds since 1970. */
     public double certificateExpiry() {
-        return Pem.expiries(current.certificate()).asDoubleStream().min().orElse(Double.NaN);
+        return seconds(current.certificateValidity());
     }
 
     /**
@@ -155,7 +157,16 @@ public final class Certificates implements AutoCloseable {
      * may expire without harm during a rotation.
      */
     public double caExpiry() {
-        return Pem.expiries(current.authority()).asDoubleStream().max().orElse(Double.NaN);
+        return seconds(current.authorityValidity());
+    }
+
+    private static double seconds(Optional<Validity> validity) {
+        return validity.map(known -> (double) known.until().getEpochSecond()).orElse(Double.NaN);
+    }
+
+    /** The certificates near their end at the last reload, in the form of the cluster's warnings. */
+    public List<String> warnings() {
+        return warnings;
     }
 
     @Override
@@ -202,6 +213,13 @@ public final class Certificates implements AutoCloseable {
         clients.ifPresent(authorities -> authorities.trust().endSessions());
         problems.stream().filter(problem -> !lastProblems.contains(problem)).forEach(LOG::error);
         lastProblems = problems;
+        List<String> ending = Stream.of(
+                        current.certificateValidity().flatMap(own -> own.warning(Pem.CERTIFICATE, now)),
+                        current.authorityValidity().flatMap(ca -> ca.warning(Pem.AUTHORITY, now)))
+                .flatMap(Optional::stream)
+                .toList();
+        ending.stream().filter(warning -> !warnings.contains(warning)).forEach(LOG::warn);
+        warnings = ending;
         return problems;
     }
 

@@ -14,8 +14,9 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Optional;
-import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -53,14 +54,23 @@ record Pem(byte[] certificate, byte[] key, byte[] authority) {
                 && Arrays.equals(authority, other.authority);
     }
 
-    /** Returns the expiry times of the certificates in a PEM file, in seconds since 1970. */
-    static LongStream expiries(byte[] file) {
+    /** The certificate of the chain that expires first. */
+    Optional<Validity> certificateValidity() {
+        return validities(leaf()).min(Comparator.comparing(Validity::until));
+    }
+
+    /** The CA that expires last, since the old CA may expire without harm during a rotation. */
+    Optional<Validity> authorityValidity() {
+        return validities(authority).max(Comparator.comparing(Validity::until));
+    }
+
+    private static Stream<Validity> validities(byte[] file) {
         try {
             return CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(file)).stream()
-                    .mapToLong(each ->
-                            ((X509Certificate) each).getNotAfter().toInstant().getEpochSecond());
+                    .map(X509Certificate.class::cast)
+                    .map(each -> new Validity(each.getNotBefore().toInstant(), each.getNotAfter().toInstant()));
         } catch (GeneralSecurityException unreadable) {
-            return LongStream.empty();
+            return Stream.empty();
         }
     }
 

@@ -126,12 +126,25 @@ class CertificatesTest {
 
     @Test
     void theExpiryOfTheCertificateInUseIsReportedUntilItIsRenewed() throws Exception {
+        certificates.close();
         Instant later = Instant.now().plus(Duration.ofDays(91));
         assertThat(certificates.refresh(later)).singleElement().asString().startsWith("tls.crt expired at 20");
+        assertThat(certificates.warnings()).singleElement().asString().contains("certificate_critical", "tls.crt");
 
         make(cluster, 200);
 
         assertThat(certificates.refresh(later)).isEmpty();
+        assertThat(certificates.warnings()).isEmpty();
+    }
+
+    @Test
+    void theEndOfTheCaIsAWarningToo() throws Exception {
+        certificates.close();
+        make(cluster, 5_000);
+
+        certificates.refresh(Instant.now().plus(Duration.ofDays(3_640)));
+
+        assertThat(certificates.warnings()).singleElement().asString().contains("certificate_expiring", "ca.crt");
     }
 
     private void trustOther(Path directory) throws IOException {

@@ -23,7 +23,7 @@ class InstallTest {
               config*) echo first ;;
               get*) [ ! -e "${2##*/}" ] || cat "${2##*/}" ;;
               patch*--dry-run*) echo current ;;
-              patch*) echo current > argocd-cm; echo patch >> ../changes ;;
+              patch*) cp "$5" ../patch.yaml; echo current > argocd-cm; echo patch >> ../changes ;;
               apply*) echo apply >> ../changes ;;
               'create secret'*)
                 for word; do [[ $word != --from-* ]] || cat "${word#*=}" || exit; done > "$4"
@@ -139,6 +139,23 @@ class InstallTest {
         user.run(INSTALL + OPTIONS);
 
         assertThat(changes).content().contains("apply");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'hs = {}|  return hs',                                                             'hs = {}|      return hs'",
+        "'status.ashlar.dev|-- The StatefulSets of other applications:|hs = {}|return hs', 'hs = {}|    return hs'",
+        "'return status.ashlar.dev',                                                        'return builtin()'"
+    })
+    void otherApplicationsKeepTheirHealthCheck(String earlier, String others) throws Exception {
+        Files.writeString(user.file("../cluster/argocd-cm"), earlier.replace('|', '\n'));
+
+        user.run(INSTALL + OPTIONS);
+
+        assertThat(user.file("../patch.yaml"))
+                .content()
+                .contains("function ofCluster()")
+                .endsWith("    end\n    -- The StatefulSets of other applications:\n    " + others.replace('|', '\n') + "\n");
     }
 
     @Test

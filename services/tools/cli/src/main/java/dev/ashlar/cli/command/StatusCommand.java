@@ -39,8 +39,8 @@ public final class StatusCommand implements Command {
         return new Syntax("status", "Show shards, stores and coordinators, and whether all is well.")
                 .flag(
                         "--check",
-                        "Exit code 1 unless the health is ok, the cluster's keys are open, no keyspace is full, and all quotas"
-                                + " and logins are valid.")
+                        "Exit code 1 unless the health is ok, the cluster's keys are open, no keyspace is full, all quotas"
+                                + " and logins are valid, no backup is overdue, and no certificate is about to expire.")
                 .flag("-w, --watch", "A live view of processes, versions and the last 15 minutes, until Ctrl-C.")
                 .option("--frames", "N", "With --watch: end after N frames.")
                 .footer(
@@ -83,14 +83,14 @@ public final class StatusCommand implements Command {
             keys = probeKeys(response.from());
         }
         boolean isClosed = keys == Keys.CLOSED;
-        List<String> loginProblems = view.warnings().stream()
-                .filter(warning -> warning.startsWith(ClusterView.LOGINS_BROKEN))
+        List<String> failingWarnings = view.warnings().stream()
+                .filter(warning -> ClusterView.FAILING_WARNINGS.stream().anyMatch(warning::startsWith))
                 .toList();
         if (json) {
             root.terminal().out().println(JsonValue.of(response));
             Stream.of(
                             keyspaceProblems,
-                            loginProblems,
+                            failingWarnings,
                             isClosed ? List.of(KeyspaceLine.CLUSTER_CLOSED) : List.<String>of())
                     .flatMap(List::stream)
                     .forEach(problem -> root.terminal().err().println("ashlar: " + ValuePreview.printable(problem)));
@@ -110,7 +110,7 @@ public final class StatusCommand implements Command {
         }
         boolean isWell = "ok".equals(view.health())
                 && keyspaceProblems.isEmpty()
-                && loginProblems.isEmpty()
+                && failingWarnings.isEmpty()
                 && keys == Keys.NOT_CLOSED;
         return (check && !isWell ? ExitCode.NO : ExitCode.OK).number();
     }
