@@ -348,6 +348,11 @@ public class CoordinatorNode {
         return peers.ask().toCompletionStage().exceptionally(failed -> List.of());
     }
 
+    /** The number of coordinators that should vote. */
+    public int configuredCount() {
+        return config.expect();
+    }
+
     /** Names of the members that have not responded for {@link #SILENT_AFTER_MS}. */
     public List<String> silentMembers() {
         return members().stream()

@@ -8,7 +8,6 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 
 import dev.ashlar.common.StoreId;
-import dev.ashlar.common.cluster.BootstrapStatus;
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.cluster.StopRequest;
 import dev.ashlar.common.error.ApiException;
@@ -80,19 +79,25 @@ public class StopQuestions {
                 .map(StopQuestions::name)
                 .filter(learner -> !members.contains(learner))
                 .toList();
-        Set<String> answered = asked.stream()
-                .flatMap(answer -> answer.status().stream())
-                .map(BootstrapStatus::name)
-                .collect(Collectors.toSet());
-        List<String> silent = members.stream()
-                .filter(member -> !member.equals(node.name()) && !answered.contains(member))
-                .toList();
         return new CoordinatorsSeen(
                 node.name(),
                 members,
                 joining,
-                silent,
-                GroupHealth.of(node, running.group(), status).unhealthy());
+                silent(status, asked),
+                GroupHealth.of(node, running.group(), status).unhealthy(),
+                node.configuredCount());
+    }
+
+    /** The voters whose disk has not responded. A coordinator that is back with a new disk is not yet the voter. */
+    static List<String> silent(GroupStatus status, List<Answer> asked) {
+        Set<String> answered = asked.stream()
+                .flatMap(answer -> answer.status().stream())
+                .map(other -> new StoreId(other.name(), other.diskId()).toString())
+                .collect(Collectors.toSet());
+        return status.voters().stream()
+                .filter(voter -> !voter.equals(status.local()) && !answered.contains(voter.nodeId()))
+                .map(StopQuestions::name)
+                .toList();
     }
 
     private static String name(Member member) {

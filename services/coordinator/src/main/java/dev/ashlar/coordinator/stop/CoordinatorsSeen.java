@@ -14,13 +14,15 @@ import dev.ashlar.coordinator.membership.VoterHealth;
  * @param joining learners that will be additional voters
  * @param silent members that have not answered for a while
  * @param unhealthy the members that are no healthy voters
+ * @param configured the number of voters that the group should have
  */
 public record CoordinatorsSeen(
         String leader,
         List<String> members,
         List<String> joining,
         List<String> silent,
-        Map<String, VoterHealth> unhealthy) {
+        Map<String, VoterHealth> unhealthy,
+        int configured) {
     public CoordinatorsSeen {
         members = List.copyOf(members);
         joining = List.copyOf(joining);

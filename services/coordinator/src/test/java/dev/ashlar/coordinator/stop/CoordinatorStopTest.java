@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class CoordinatorStopTest {
     private static final List<String> THREE = List.of("coordinator-0", "coordinator-1", "coordinator-2");
     private static final CoordinatorsSeen SOUND =
-            new CoordinatorsSeen("coordinator-0", THREE, List.of(), List.of(), Map.of());
+            new CoordinatorsSeen("coordinator-0", THREE, List.of(), List.of(), Map.of(), 3);
 
     private static final long LED_MS = 60_000;
 
@@ -25,7 +25,7 @@ class CoordinatorStopTest {
     void coordinatorStopsWhenOthersAreAMajority() {
         assertThat(ask(SOUND, "coordinator-0")).isEmpty();
         CoordinatorsSeen silent =
-                new CoordinatorsSeen("coordinator-0", THREE, List.of(), List.of("coordinator-1"), Map.of());
+                new CoordinatorsSeen("coordinator-0", THREE, List.of(), List.of("coordinator-1"), Map.of(), 3);
         assertThat(ask(silent, "coordinator-0")).containsExactly("coordinator-1 does not respond");
         assertThat(ask(silent, "coordinator-1")).isEmpty();
         CoordinatorsSeen behind = new CoordinatorsSeen(
@@ -33,7 +33,7 @@ class CoordinatorStopTest {
                 THREE,
                 List.of(),
                 List.of(),
-                Map.of("coordinator-2", VoterHealth.HEALTHY.withLag(5_001)));
+                Map.of("coordinator-2", VoterHealth.HEALTHY.withLag(5_001)), 3);
         assertThat(ask(behind, "coordinator-1")).containsExactly("coordinator-2 is 5001 entries behind");
     }
 
@@ -41,13 +41,13 @@ class CoordinatorStopTest {
     void aSickDiskHoldsTheStopOfTheOthersUnlessAllAreSick() {
         VoterHealth slow = VoterHealth.HEALTHY.withAlarms(List.of(Alarms.DISK_SLOW), 0);
         CoordinatorsSeen one =
-                new CoordinatorsSeen("coordinator-0", THREE, List.of(), List.of(), Map.of("coordinator-1", slow));
+                new CoordinatorsSeen("coordinator-0", THREE, List.of(), List.of(), Map.of("coordinator-1", slow), 3);
         CoordinatorsSeen all = new CoordinatorsSeen(
                 "coordinator-0",
                 THREE,
                 List.of(),
                 List.of(),
-                THREE.stream().collect(Collectors.toMap(name -> name, _ -> slow)));
+                THREE.stream().collect(Collectors.toMap(name -> name, _ -> slow)), 3);
 
         assertThat(keepAsking(one, "coordinator-2")).containsExactly("coordinator-1 has a slow disk");
         assertThat(keepAsking(one, "coordinator-1")).isEmpty();
@@ -81,15 +81,29 @@ class CoordinatorStopTest {
     @Test
     void groupOfOneOrTwoStopsAtOnce() {
         CoordinatorsSeen two = new CoordinatorsSeen(
-                "coordinator-0", THREE.subList(0, 2), List.of(), List.of("coordinator-1"), Map.of());
+                "coordinator-0", THREE.subList(0, 2), List.of(), List.of("coordinator-1"), Map.of(), 2);
         assertThat(ask(two, "coordinator-0")).isEmpty();
+    }
+
+    /** The third has disappeared before its promotion. */
+    @Test
+    void twoVotersWaitIfMoreAreConfigured() {
+        CoordinatorsSeen two =
+                new CoordinatorsSeen("coordinator-0", THREE.subList(0, 2), List.of(), List.of(), Map.of(), 3);
+
+        assertThat(keepAsking(two, "coordinator-1"))
+                .containsExactly("the coordinators have 2 voters, and wait until they have 3");
+        assertThat(stops.coordinatorStop(two, LED_MS, true, "coordinator-1", true, NOW)
+                        .reasons())
+                .as("without stores")
+                .isEmpty();
     }
 
     /** The replacement of a disk removes the lost voter before it promotes the new one. */
     @Test
     void twoVotersWaitForAThirdThatIsJoining() {
         CoordinatorsSeen replacing = new CoordinatorsSeen(
-                "coordinator-0", THREE.subList(0, 2), List.of("coordinator-2"), List.of(), Map.of());
+                "coordinator-0", THREE.subList(0, 2), List.of("coordinator-2"), List.of(), Map.of(), 3);
 
         for (String voter : replacing.members()) {
             assertThat(keepAsking(replacing, voter)).containsExactly("coordinator-2 is still joining");
@@ -104,7 +118,7 @@ class CoordinatorStopTest {
     @Test
     void singleVoterDoesNotWaitForASecond() {
         CoordinatorsSeen growing = new CoordinatorsSeen(
-                "coordinator-0", THREE.subList(0, 1), List.of("coordinator-1"), List.of(), Map.of());
+                "coordinator-0", THREE.subList(0, 1), List.of("coordinator-1"), List.of(), Map.of(), 3);
 
         assertThat(keepAsking(growing, "coordinator-0")).isEmpty();
     }
@@ -121,7 +135,7 @@ class CoordinatorStopTest {
     @Test
     void gateKeepsTheMajorityWithoutStoresToo() {
         CoordinatorsSeen silent =
-                new CoordinatorsSeen("coordinator-0", THREE, List.of(), List.of("coordinator-1"), Map.of());
+                new CoordinatorsSeen("coordinator-0", THREE, List.of(), List.of("coordinator-1"), Map.of(), 3);
 
         assertThat(stops.coordinatorStop(silent, LED_MS, true, "coordinator-2", false, NOW)
                         .reasons())
