@@ -15,12 +15,21 @@ running_backups() {
 }
 
 # A stop would kill a running backup, and a second backup would delete its partial file. Its own deadline ends the wait.
+# A Job that cannot start is deleted, since its pod may hold the claim, or start in the middle of a restore.
 await_running_backups() {
-  local jobs job shown=''
+  local jobs job shown='' running reason seen=$SECONDS patience=60
   while true; do
     jobs=$(running_backups) || die "cannot tell whether a backup is running in $namespace: $state. To continue: $again"
     job=$(first_line "$jobs")
     [ -n "$job" ] || break
+    IFS='|' read -r _ _ running reason <<< "$(job_pod "$job" backup)"
+    [[ -z $running && $job == "$shown" ]] || seen=$SECONDS
+    if [[ -z $running ]] && [[ -n $reason || $((SECONDS - seen)) -gt $patience ]]; then
+      say "deleting the backup $job, which does not start: ${reason:-it has had no running pod for $patience s}"
+      delete_job "$job"
+      shown=''
+      continue
+    fi
     [ "$wait_s" -gt 0 ] || die "the backup $job is running, and a stop would kill it; nothing was changed. Try again when it has ended"
     [ "$job" = "$shown" ] || say "waiting for the backup $job. To cancel it: kubectl -n $namespace delete job $job"
     shown=$job
@@ -71,10 +80,12 @@ render_restore() {
     die "$production does not render with the component restore, and $state"
 }
 
-# Whether the Job `restore` succeeds with an option that only reads. It runs under another name, with the claim, bucket
+# Whether the Job `restore` succeeds with options that need no stop. It runs under another name, with the claim, bucket
 # and patches of a real restore, and with the image that the stores have in the cluster, which Argo CD may override.
-read_with_job() { # verify|list PATH
-  local job=rollout-$1 reference resources='{}' code=0
+run_restore_job() { # NAME PATH OPTION...
+  local job=rollout-$1 reference resources='{}' code=0 arguments
+  # YAML doubles a quote, and Kubernetes a dollar sign.
+  arguments=$(printf '%s\n' restore "${@:2}" | sed "s/['\$]/&&/g; s/.*/'&'/" | paste -s -d , -)
   [ "$1" != list ] || resources='{requests: {memory: 96Mi}, limits: {memory: 256Mi}}' # fits where a backup does
   render_restore
   reference=$(kube -n "$namespace" get statefulset store -o 'jsonpath={.spec.template.spec.containers[?(@.name=="store")].image}') ||
@@ -85,11 +96,12 @@ read_with_job() { # verify|list PATH
     spec:
       backoffLimit: 1
       ttlSecondsAfterFinished: 3600
-      template: {spec: {containers: [{name: restore, image: '$reference', args: [restore, '$2', --$1], resources: $resources}]}}" |
+      template: {spec: {containers: [{name: restore, image: '$reference', args: [$arguments], resources: $resources}]}}" |
     kube_loud -n "$namespace" create -f - > /dev/null || die "the Job $job was refused, as a restore's would be, and $state"
   await_job "$job" restore || code=$?
   job_log "$job" restore > "$scratch/$1.log" || code=1
-  [ $code != 0 ] || delete_job "$job" # its pod would keep the claim from being deleted
+  # Its pod would keep the claim from being deleted. The log of a failed verification may have several causes.
+  [[ $code != 0 && $1 == verify ]] || delete_job "$job"
   return $code
 }
 
@@ -97,7 +109,7 @@ read_with_job() { # verify|list PATH
 verify_with_job() { # PATH
   local summary
   [[ $1 =~ ^[[:print:]]+$ && $1 != *\'* ]] || die "the name of a backup has no quotes or control characters, and $state"
-  read_with_job verify "$1" || return 1
+  run_restore_job verify "$1" --verify || return 1
   # Its notes, such as a newer backup that it has skipped.
   grep '^restore: ' "$scratch/verify.log" | sed '$d; s/^restore/rollout: note/' || true
   verified_file=$(job_reported file) summary=$(job_reported summary)
@@ -117,19 +129,23 @@ delete_job() { # JOB
     die "cannot delete the Job $1, and $state. To continue: $again"
 }
 
-# Sets `backups` to a line `TIME CLUSTER PLACES KIND NAME` for each backup, newest first.
-read_backups() {
+# Sets `backups` to a line `TIME CLUSTER PLACES KIND NAME KEYS BYTES` for each backup, newest first.
+read_backups() { # [even-incomplete]: a caller that decides by the list must not overlook the bucket
+  local warning
   need_jobs
   say 'a Job lists the backups' >&2
-  if ! read_with_job list /backup > >(grep 'no output yet: ' >&2) || ! grep -q '^TIME ' "$scratch/list.log"; then
+  if ! run_restore_job list /backup --list > >(grep 'no output yet: ' >&2) || ! grep -q '^TIME ' "$scratch/list.log"; then
     die "the backups cannot be listed: $job_line. Fix the cause, then: $again"
   fi
+  warning=$(grep -m 1 '^warning: ' "$scratch/list.log") || true
+  [[ -z $warning || $# == 1 ]] || die "${warning#warning: }. Fix the cause, then: $again"
+  [ -z "$warning" ] || say "$warning" >&2
   backups=$(grep -E '^[0-9]{4}-[-0-9]+T[:0-9]+Z  ' "$scratch/list.log") || true
 }
 
 list_backups() {
-  read_backups
-  [ -n "$backups" ] || { say "there is no backup. To make one: $(printed backup)" >&2; return; }
+  read_backups even-incomplete
+  [ -n "$backups" ] || { say "no backup was found. To make one: $(printed backup)" >&2; return; }
   grep '^TIME ' "$scratch/list.log"
   echo "$backups"
 }

@@ -14,11 +14,13 @@
 restore_cluster() { # [FILE | TIME | latest] [OPTION...]
   read_restore_arguments "$@"
   again=$(printed restore "$@")
+  [ "${*: -2}" != '--prefix ' ] || again+=" ''" # `printed` drops empty last words
   need_jobs
   refuse_template
   can_look || die "cannot read the Application $(application); nothing was changed. Check KUBECONFIG. If the Kubernetes cluster is lost, see docs/operations/restore.md"
   begin "${recovery_files[@]}"
   wait_for is_followed # also the evidence that kubectl reaches the cluster of this overlay
+  [ -z "$asked_keyspace" ] || { restore_keyspace; return; }
 
   if [ "$mode" = recovery ]; then
     continue_restore
@@ -38,9 +40,18 @@ restore_cluster() { # [FILE | TIME | latest] [OPTION...]
 }
 
 read_restore_arguments() {
-  local word usage='restore [FILE | TIME | latest] [--yes] [--no-last-backup] [--timeline=NAME] [--exclude-keyspaces=NAMES] [--disk=SIZE]'
+  local word usage='restore [FILE | TIME | latest] [--yes] [--no-last-backup] [--timeline=NAME] [--exclude-keyspaces=NAMES] [--disk=SIZE] [--keyspace NAME [--prefix PREFIX]]'
   asked_file='' asked_time='' asked_timeline='' asked_exclude='' asked_disk='' is_confirmed='' wants_last_backup=1
-  for word; do
+  asked_keyspace='' keyspace_options=()
+  local prefix=()
+  while [ $# -gt 0 ]; do
+    word=$1
+    if [[ $word == --keyspace || $word == --prefix ]]; then
+      [ $# -ge 2 ] || die "$word needs a value; nothing was changed. Usage: $usage"
+      word+="=$2"
+      shift
+    fi
+    shift
     [[ $word == -* || -z $asked_file$asked_time ]] || die "give one file or time; nothing was changed. Usage: $usage"
     case $word in
       --yes) is_confirmed=1 ;;
@@ -48,6 +59,11 @@ read_restore_arguments() {
       --timeline=*) asked_timeline=${word#*=} ;;
       --exclude-keyspaces=*) asked_exclude=${word#*=} ;;
       --disk=*) asked_disk=${word#*=} ;;
+      --keyspace=*)
+        asked_keyspace=${word#*=}
+        [[ $asked_keyspace =~ ^[-a-z0-9]+$ ]] || die "'$asked_keyspace' is not the name of a keyspace; nothing was changed"
+        ;;
+      --prefix=*) prefix=("$word") ;;
       -h | --help) say "usage: $usage"; exit 0 ;;
       -*) die "there is no option $word; nothing was changed. Usage: $usage" ;;
       *.backup) asked_file=/backup/${word#/backup/} ;;
@@ -59,6 +75,10 @@ read_restore_arguments() {
     die "--timeline, --exclude-keyspaces and --disk need a time, or latest; nothing was changed"
   [[ ${asked_file#/backup/} != */* ]] ||
     die "give the name of a backup in the claim or the bucket, not a path; nothing was changed. To list them: $(printed backups)"
+  [[ -n $asked_keyspace || ${#prefix[@]} == 0 ]] ||
+    die "--prefix needs --keyspace, which is default for the keys of /v1/kv; nothing was changed"
+  [[ ${prefix[*]:-} != *[[:cntrl:]]* ]] || die "a prefix with control characters needs 'ashlar restore'; nothing was changed"
+  keyspace_options=("--keyspace=$asked_keyspace" ${prefix[@]+"${prefix[@]}"})
   restore_request=$asked_file$asked_time${asked_timeline:+,timeline:$asked_timeline}${asked_exclude:+,without:$asked_exclude}
 }
 
@@ -91,6 +111,28 @@ To discard it: $(printed switch stopped) && $again"
   [ "$result" = Failed ] || return 0
   say "the last attempt has failed: $(job_log restore restore | tail -n 1)"
   delete_job restore # self-heal creates a new one, which resumes
+}
+
+# One keyspace
+
+# A Job beside the running cluster, which overwrites nothing, so nothing is asked. Only a time needs commits.
+restore_keyspace() {
+  [[ $mode != stopped && $mode != recovery && -z $(parameter restoreRequest) ]] ||
+    die "the cluster is stopped, or a restore of all of it has begun; nothing was changed. Finish that first: $(printed restore)"
+  refuse_terminating_claim
+  state='no key was restored'
+  chosen_path=${asked_file:-/backup}
+  if [[ -n $asked_time ]] && { [ "$asked_time" != latest ] || uses archiver; }; then
+    recover_for_restore
+    withdraw_recovery # the file stays in the claim
+    commit_edits 'End the recovery' '' 'recover done' || true
+    again=$(printed restore "${chosen_path##*/}" "${keyspace_options[@]}")
+  fi
+  state="the Job may continue in the cluster, and changes only the keyspace $asked_keyspace"
+  run_restore_job "keyspace-$(cksum <<< "$asked_keyspace" | cut -d ' ' -f 1)" "$chosen_path" "${keyspace_options[@]}" ||
+    die "the restore has failed: $job_line
+No key was overwritten, and no other keyspace changed. The missing keys of a keyspace that is in use return with --prefix=, or a longer prefix. To repeat it: $again"
+  say "done: ${job_line#restore: }"
 }
 
 # Before the stop
@@ -245,7 +287,7 @@ replace_claims() {
   state='the cluster is stopping, and this run has deleted no claim'
   await_mode
   # A nightly backup may have rotated the file away since its verification. From now on, none can start.
-  [ "$was" = stopped ] || read_with_job verify "$verified_file" ||
+  [ "$was" = stopped ] || run_restore_job verify "$verified_file" --verify ||
     die "the backup is no longer usable. The cluster is stopped, and has its data. To start it: $(printed switch "$(usual_mode)")"
   follow_unrelated_push || true
   begin "${recovery_files[@]}" # nobody else has continued this restore

@@ -134,7 +134,7 @@ backup:
   s3Secret:
   schedule: 30 2 * * *
   keep: 7
-  # Writes checkpoints instead of logical files. A restore seeds from them with rollout.automatic, and else converts them.
+  # Writes checkpoints instead of logical files. A restore seeds the cluster from them.
   checkpoint: false
   # Eight times the data.
   storage: 5Gi

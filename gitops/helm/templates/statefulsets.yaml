@@ -27,6 +27,10 @@
 {{- $_ := set $env "ASHLAR_EXPECT" ($values.replicas | default 3) }}
 {{- $_ := set $env "ASHLAR_EXPECT_STORES" (min 3 ($.Values.store.replicas | default 3)) }}
 {{- $_ := set $env "ASHLAR_STOP_TIMEOUT_MS" "540000" }}
+{{- /* With automatic rollouts the coordinators read an annotation instead, whose removal restarts no pod. */}}
+{{- if and ($.Values.restore).enabled (not $automatic) }}
+{{- $_ := set $env "ASHLAR_AWAIT_RESTORE" "true" }}
+{{- end }}
 {{- if $automatic }}
 {{- $_ := set $env "ASHLAR_AUTOMATIC_ROLLOUT" "true" }}
 {{- $_ := set $env "POD_REVISION" (dict "valueFrom" (dict "fieldRef" (dict "fieldPath" "metadata.labels['controller-revision-hash']"))) }}

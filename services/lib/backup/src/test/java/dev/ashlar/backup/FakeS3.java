@@ -27,6 +27,7 @@ import software.amazon.awssdk.utils.Md5Utils;
  * checksum. It lists two objects a page. S3Test of the acceptance tests uses a real server.
  */
 public final class FakeS3 implements AutoCloseable {
+    private static final String KEYS = "x-amz-meta-ashlar-keys";
     private static final String MARKER = "x-amz-meta-ashlar-upload";
 
     /** A response in place of the right one. */
@@ -64,6 +65,7 @@ public final class FakeS3 implements AutoCloseable {
     public volatile Function<String, Optional<Fault>> chaos = _ -> Optional.empty();
 
     private final Map<String, String> markers = new ConcurrentHashMap<>();
+    private final Map<String, String> keyCounts = new ConcurrentHashMap<>();
     private final HttpServer server;
 
     public FakeS3() {
@@ -147,6 +149,7 @@ public final class FakeS3 implements AutoCloseable {
                 markers.put(
                         "upload " + key,
                         String.valueOf(exchange.getRequestHeaders().getFirst(MARKER)));
+                keyCounts.put(key, String.valueOf(exchange.getRequestHeaders().getFirst(KEYS)));
                 uploads.put(key, new ConcurrentSkipListMap<>());
                 send(
                         exchange,
@@ -172,6 +175,7 @@ public final class FakeS3 implements AutoCloseable {
             case "head" -> {
                 exchange.getResponseHeaders().set("Content-Length", "" + objects.getOrDefault(key, new byte[0]).length);
                 exchange.getResponseHeaders().set(MARKER, markers.getOrDefault(key, "none"));
+                exchange.getResponseHeaders().set(KEYS, keyCounts.getOrDefault(key, "none"));
                 send(exchange, objects.containsKey(key) ? 200 : 404, "");
             }
             case "rest" -> {

@@ -6,6 +6,7 @@ import java.io.PushbackInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.CheckpointFile;
@@ -40,6 +41,15 @@ public sealed interface Backup permits Contents, Checkpoint {
             }
         }
         return isCheckpoint ? Checkpoint.skim(file) : verify(file, progress);
+    }
+
+    /** The {@link #allKeys} of a file; empty if it is damaged or cannot be read. */
+    static OptionalLong keysIn(Path file) {
+        try {
+            return OptionalLong.of(inspect(file, Progress.silent()).allKeys());
+        } catch (IOException unreadable) {
+            return OptionalLong.empty();
+        }
     }
 
     BackupHeader header();

@@ -14,6 +14,7 @@ import java.util.Optional;
 import dev.ashlar.backup.file.Backup;
 import dev.ashlar.backup.file.CheckpointDownload;
 import dev.ashlar.backup.file.Download;
+import dev.ashlar.backup.file.Origins;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.file.StoredBackup;
 import dev.ashlar.backup.s3.Bucket;
@@ -39,7 +40,7 @@ import dev.ashlar.common.disk.FreeSpace;
  *
  * <p>With {@code --before-restore}, the Job deletes and copies no backup, since the restore may need the oldest one.
  *
- * <p>Exit codes: 0 success or a cluster without keys, 3 no backup, 4 a backup that was not copied.
+ * <p>Exit codes: 0 success or an unused cluster, 3 no backup, 4 a backup that was not copied.
  */
 final class BackupJob {
     private static final int EXIT_NO = 3;
@@ -201,12 +202,16 @@ final class BackupJob {
         }
     }
 
-    /** Reports a backup that is not saved. A cluster that nobody uses is no failure, but an unfinished restore is. */
-    private int discard(Backup backup) {
+    /** Reports a backup that is not saved. An unused cluster is no failure, unless it may have lost another one's data. */
+    private int discard(Backup backup) throws IOException {
+        boolean mayBeLost = Origins.newest(StoredBackup.in(directory))
+                .filter(newest -> !newest.isOf(backup.header().clusterId()))
+                .isPresent();
         report.noKeys();
         System.out.println("backup: no backup was made, and none was deleted: the new one "
-                + backup.shortcoming().orElseThrow());
-        return backup.isPartlyRestored() && !isBeforeRestore ? EXIT_NO : 0;
+                + backup.shortcoming().orElseThrow()
+                + (mayBeLost ? ". The newest is of another cluster, so restore it if the data was lost" : ""));
+        return (mayBeLost || backup.isPartlyRestored()) && !isBeforeRestore ? EXIT_NO : 0;
     }
 
     private int copy(Predecessors lineage) {

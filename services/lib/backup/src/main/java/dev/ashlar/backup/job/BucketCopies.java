@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
+import dev.ashlar.backup.file.Backup;
 import dev.ashlar.backup.file.StoredBackup;
 import dev.ashlar.backup.s3.Bucket;
 
@@ -54,7 +55,7 @@ final class BucketCopies {
                 Path file = directory.resolve(copy.file().get().name());
                 String name = copy.object().map(StoredBackup::name).orElseGet(() -> freeName(copy.backup(), objects));
                 if (copy.object().isEmpty() || bucket.isCutCopyOf(copy.object().get(), file)) {
-                    bucket.put(file, name);
+                    bucket.put(file, name, Backup.keysIn(file));
                     System.out.println("backup: copied to " + bucket.address(name));
                 }
             }

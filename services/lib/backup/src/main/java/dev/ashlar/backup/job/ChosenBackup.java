@@ -33,7 +33,7 @@ record ChosenBackup(Path file, Backup contents) {
 
     private static Optional<ChosenBackup> newest(Path directory, Optional<Bucket> bucket) throws IOException {
         List<StoredBackup> files = StoredBackup.in(directory);
-        List<StoredBackup> objects = bucket.isPresent() ? bucket.get().list() : List.of();
+        List<StoredBackup> objects = bucket.isPresent() ? objects(bucket.get(), directory, files) : List.of();
         // An unreadable object has the time of its upload, which must not make the file of that name the newest.
         Stream<StoredBackup> usable = objects.stream()
                 .filter(object -> object.hasHeader() || !Files.exists(directory.resolve(object.name())));
@@ -66,6 +66,21 @@ record ChosenBackup(Path file, Backup contents) {
             }
         }
         return Optional.empty();
+    }
+
+    private static List<StoredBackup> objects(Bucket bucket, Path directory, List<StoredBackup> files)
+            throws IOException {
+        try {
+            return bucket.list();
+        } catch (IOException broken) {
+            throw new IOException(
+                    "the bucket may have a newer backup, and cannot be read: " + broken.getMessage()
+                            + Origins.newest(files)
+                                    .map(file -> ". Repair it, or name a backup of the claim, whose newest is "
+                                            + directory.resolve(file.name()))
+                                    .orElse(""),
+                    broken);
+        }
     }
 
     private static Optional<ChosenBackup> candidate(StoredBackup backup, Path directory, Optional<Bucket> bucket)

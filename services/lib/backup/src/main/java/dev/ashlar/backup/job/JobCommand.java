@@ -4,17 +4,18 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 
 import dev.ashlar.backup.file.Conversion;
+import dev.ashlar.backup.restore.Request;
+import dev.ashlar.common.backup.BackupItem;
 import dev.ashlar.common.dns.NameCache;
 import dev.ashlar.common.error.MessageStream;
 
-/**
- * Entry point of the Jobs and the archiver: {@code backup DIRECTORY [--before-restore]},
- * {@code restore PATH [--verify | --list]} and {@code archive}. Wrong arguments end with exit code 2.
- */
+/** Entry point of the Jobs and the archiver. Arguments that differ from {@link #USAGE} end with exit code 2. */
 public final class JobCommand {
     private static final int EXIT_USAGE = 2;
     private static final String BACKUP = "backup";
@@ -23,14 +24,22 @@ public final class JobCommand {
     private static final String BEFORE_RESTORE = "--before-restore";
     private static final String VERIFY = "--verify";
     private static final String LIST = "--list";
-    private static final Map<String, String> COMMAND_OF_OPTION =
-            Map.of(BEFORE_RESTORE, BACKUP, VERIFY, RESTORE, LIST, RESTORE);
+    private static final String KEYSPACE = "--keyspace=";
+    private static final String PREFIX = "--prefix=";
+    private static final String USAGE = "usage: backup DIRECTORY [--before-restore],"
+            + " restore PATH [--verify | --list | --keyspace=NAME [--prefix=PREFIX]], or archive";
+
+    /** The options that may follow the path of each command. */
+    private static final Map<String, List<List<String>>> OPTIONS = Map.of(
+            BACKUP, List.of(List.of(BEFORE_RESTORE)),
+            RESTORE, List.of(List.of(VERIFY), List.of(LIST), List.of(KEYSPACE), List.of(KEYSPACE, PREFIX)),
+            ARCHIVE, List.of());
 
     private JobCommand() {}
 
     /** Whether the arguments of the process name a Job; without one the store starts. */
     public static boolean isAsked(String... args) {
-        return args.length > 0 && List.of(BACKUP, RESTORE, ARCHIVE).contains(args[0]);
+        return args.length > 0 && OPTIONS.containsKey(args[0]);
     }
 
     /** As {@link #run(String[], Map, Conversion.Program, JobReport)}, outside the store's program. */
@@ -48,10 +57,16 @@ public final class JobCommand {
     public static int run(
             String[] args, Map<String, String> environment, Conversion.Program converter, JobReport report) {
         // Options are no variables: an older image must fail, and must not report a restore as a verification.
-        String option = args.length == 3 ? args[2] : "";
-        if (!args[0].equals(COMMAND_OF_OPTION.get(option)) && args.length != (args[0].equals(ARCHIVE) ? 1 : 2)) {
-            System.err.println(
-                    "usage: backup DIRECTORY [--before-restore], restore PATH [--verify | --list], or archive");
+        List<String> options = Stream.of(args)
+                .skip(2)
+                .map(word -> word.replaceFirst("(?s)=.*", "="))
+                .toList();
+        String option = options.isEmpty() ? "" : options.getFirst();
+        boolean isValid = options.isEmpty()
+                ? args.length == (args[0].equals(ARCHIVE) ? 1 : 2)
+                : OPTIONS.getOrDefault(args[0], List.of()).contains(options);
+        if (!isValid || !value(args, KEYSPACE).stream().allMatch(BackupItem::isKeyspaceName)) {
+            System.err.println(USAGE);
             return EXIT_USAGE;
         }
         NameCache.keepLastAddresses();
@@ -68,6 +83,8 @@ public final class JobCommand {
                     switch (option) {
                         case VERIFY -> RestoreJob.verify(Path.of(args[1]), environment, report);
                         case LIST -> RestoreJob.list(Path.of(args[1]), environment);
+                        case KEYSPACE ->
+                            RestoreJob.keyspace(Path.of(args[1]), selection(args), environment, converter, report);
                         default -> RestoreJob.run(Path.of(args[1]), environment, converter, report);
                     };
                 default -> ArchiveJob.run(environment);
@@ -76,6 +93,19 @@ public final class JobCommand {
             System.setOut(out);
             System.setErr(err);
         }
+    }
+
+    private static Optional<String> value(String[] args, String option) {
+        return Stream.of(args)
+                .skip(2)
+                .filter(word -> word.startsWith(option))
+                .map(word -> word.substring(option.length()))
+                .findFirst();
+    }
+
+    private static Request.Selection selection(String[] args) {
+        String keyspace = value(args, KEYSPACE).orElseThrow();
+        return new Request.Selection(keyspace, keyspace, value(args, PREFIX), false, Optional.empty());
     }
 
     /** For commands that never start Quarkus, whose log handler would queue debug records until it overflows. */

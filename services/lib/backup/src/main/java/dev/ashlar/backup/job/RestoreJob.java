@@ -3,11 +3,13 @@ package dev.ashlar.backup.job;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 import dev.ashlar.backup.file.Conversion;
+import dev.ashlar.backup.file.Origins;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.restore.CommandLines;
 import dev.ashlar.backup.restore.RefusedException;
@@ -36,6 +38,9 @@ import dev.ashlar.common.cluster.SeedState;
  *
  * <p>{@code restore PATH --verify} chooses and reads the same backup, and needs no cluster. It runs before the claims of
  * a stopped cluster are deleted. {@code restore DIRECTORY --list} prints the {@link BackupTable}.
+ *
+ * <p>{@code restore PATH --keyspace=NAME [--prefix=PREFIX]} restores one keyspace into a running cluster, or its missing
+ * keys with a prefix. It overwrites nothing, and continues an interrupted attempt.
  *
  * <p>Exit codes: 0 success, 3 refused, 1 try again.
  */
@@ -69,14 +74,25 @@ final class RestoreJob {
         });
     }
 
+    static int keyspace(
+            Path path, Request.Selection only, Map<String, String> environment, Conversion.Program converter, JobReport report) {
+        RestoreJob job = new RestoreJob(environment, report);
+        return exitCode(() -> {
+            try (ApiClient stores = job.settings.storesOfOneCluster();
+                    Conversion conversion =
+                            new Conversion(converter, job.settings.sortDirectory(), SortSpace.FREE_PERCENT_MIN)) {
+                job.restoreKeyspace(stores, path, conversion, only);
+            }
+        });
+    }
+
     static int verify(Path path, Map<String, String> environment, JobReport report) {
         return exitCode(
                 () -> ChosenBackup.of(path, new JobSettings(environment)).reportVerified(report));
     }
 
     static int list(Path directory, Map<String, String> environment) {
-        return exitCode(
-                () -> BackupTable.of(directory, new JobSettings(environment)).forEach(System.out::println));
+        return exitCode(() -> BackupTable.print(directory, new JobSettings(environment)));
     }
 
     private static int exitCode(Task task) {
@@ -124,22 +140,49 @@ final class RestoreJob {
         }
         ChosenBackup chosen = ChosenBackup.of(
                 record.begunWith().map(name -> begun(path, name)).orElse(path), settings);
+        Request request = new Request(record.isResumable(), separatesApis, Optional.empty(), true, commands(chosen));
+        Restore.Result result = run(stores, chosen, conversion, request);
+        end(RestoreRecord.done(chosen.file().getFileName().toString(), chosen.contents(), result), result);
+    }
+
+    private void restoreKeyspace(ApiClient stores, Path path, Conversion conversion, Request.Selection only)
+            throws IOException, InterruptedException {
+        // One keyspace would end the wait, and open the cluster without all others.
+        if (SeedStatus.of(stores).state() == SeedState.WAITING) {
+            throw new RefusedException("the cluster has no data, and waits for the restore of all of it; nothing was"
+                    + " changed. Run `rollout restore` without --keyspace");
+        }
+        ChosenBackup chosen = ChosenBackup.of(path, settings);
+        boolean resumes = only.prefix().isEmpty() && RestoreRecord.isUnfinished(stores, only.target());
+        // The record of a Job describes the whole cluster, so this is a request as of the command line.
+        Request request = new Request(resumes, false, Optional.of(only), false, commands(chosen));
+        Restore.Result result = run(stores, chosen, conversion, request);
+        end(
+                "restored " + (result.created() + result.etcdKeys()) + " keys of the keyspace " + only.target()
+                        + " from " + chosen.file() + ", " + Origins.of(chosen.contents().header(), Instant.now())
+                        + (only.prefix().isPresent() ? "; " + result.present() + " existed, and keep their values" : ""),
+                result);
+    }
+
+    private static CommandLines commands(ChosenBackup chosen) {
+        return new CommandLines(List.of(), chosen.file().toString());
+    }
+
+    private Restore.Result run(ApiClient stores, ChosenBackup chosen, Conversion conversion, Request request)
+            throws IOException, InterruptedException {
         Restore restore = new Restore(
                 stores,
                 chosen.file(),
                 chosen.contents(),
                 conversion,
-                new Request(
-                        record.isResumable(),
-                        separatesApis,
-                        Optional.empty(),
-                        true,
-                        new CommandLines(List.of(), chosen.file().toString())),
+                request,
                 new Restore.Settings(settings.timeout(), sortDirectory()),
                 note -> System.out.println("restore: " + note));
-        Restore.Result result = restore.run(restore.plan(), Progress.inLog(System.out, "restore"));
-        System.out.println(
-                "restore: " + RestoreRecord.done(chosen.file().getFileName().toString(), chosen.contents(), result));
+        return restore.run(restore.plan(), Progress.inLog(System.out, "restore"));
+    }
+
+    private void end(String summary, Restore.Result result) {
+        System.out.println("restore: " + summary);
         if (!result.conflicts().isEmpty()) {
             throw new RefusedException(String.join("; ", result.conflicts())
                     + ". Nothing was overwritten, and everything else was restored.");

@@ -39,6 +39,11 @@ public record RestoreRecord(String mark, boolean isClosed, boolean hasRestoreId)
                 mark, isClosed, isClosed && Survey.closedKeyspaces(stores).contains(Contents.DEFAULT));
     }
 
+    /** Whether a restore has closed a keyspace, and not opened it again. */
+    public static boolean isUnfinished(ApiClient stores, String keyspace) throws InterruptedException {
+        return Survey.closedKeyspaces(stores).contains(keyspace);
+    }
+
     /** Whether a restore has ended. While the keys are closed, the mark may be that of the saved cluster. */
     public boolean isDone() {
         return mark.startsWith(RESTORE_DONE) && !isClosed;

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -42,6 +43,9 @@ public final class Bucket implements AutoCloseable {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
 
     private static final int NOT_FOUND = 404;
+
+    /** Metadata with a backup's number of keys, which only the end of the file has. */
+    private static final String KEYS = "ashlar-keys";
 
     /** S3 lists objects that it refuses to return: archived ones, and those under a forbidden or disabled KMS key. */
     private static final Set<Integer> REFUSED_STATUSES = Set.of(400, 403);
@@ -140,6 +144,23 @@ public final class Bucket implements AutoCloseable {
         }
     }
 
+    /** The number of keys in a backup; empty unless its upload has recorded it, and the object can be read. */
+    public OptionalLong keysOf(String name) {
+        try {
+            // Some servers capitalize the names of metadata.
+            return s3
+                    .headObject(request -> request.bucket(location.bucket()).key(location.folder() + name))
+                    .metadata()
+                    .entrySet()
+                    .stream()
+                    .filter(entry -> entry.getKey().equalsIgnoreCase(KEYS))
+                    .mapToLong(entry -> Long.parseLong(entry.getValue()))
+                    .findFirst();
+        } catch (SdkException | NumberFormatException unknown) {
+            return OptionalLong.empty();
+        }
+    }
+
     /** Whether a listed object is known to have only the first part of a file, as a faulty upload may leave it. */
     public boolean isCutCopyOf(StoredBackup object, Path file) throws IOException {
         if (object.bytes() >= Files.size(file)) {
@@ -158,21 +179,23 @@ public final class Bucket implements AutoCloseable {
 
     /** Begins a new object, which exists only after {@link Upload#complete}. */
     public Upload upload(String name) throws IOException {
-        return upload(name, partSizes);
+        return upload(name, partSizes, Map.of());
     }
 
-    private Upload upload(String name, PartSizes sizes) throws IOException {
-        return new Upload(s3, location.bucket(), location.folder() + name, address(name), sizes, retries);
+    private Upload upload(String name, PartSizes sizes, Map<String, String> metadata) throws IOException {
+        return new Upload(s3, location.bucket(), location.folder() + name, address(name), sizes, retries, metadata);
     }
 
     /** Copies a file into the folder, under its own name. */
     public void put(Path file) throws IOException {
-        put(file, file.getFileName().toString());
+        put(file, file.getFileName().toString(), OptionalLong.empty());
     }
 
-    public void put(Path file, String name) throws IOException {
+    /** @param keys the number that {@link #keysOf} will return */
+    public void put(Path file, String name, OptionalLong keys) throws IOException {
+        Map<String, String> metadata = keys.isPresent() ? Map.of(KEYS, Long.toString(keys.getAsLong())) : Map.of();
         PartSizes sizes = partSizes.forLength(Files.size(file));
-        try (Upload upload = upload(name, sizes)) {
+        try (Upload upload = upload(name, sizes, metadata)) {
             Files.copy(file, upload);
             upload.complete();
         }

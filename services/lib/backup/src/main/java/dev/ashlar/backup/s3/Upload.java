@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,7 +52,7 @@ public final class Upload extends OutputStream {
     private long sentBytes;
     private volatile boolean ended;
 
-    Upload(S3Client s3, String bucket, String key, String address, PartSizes sizes, Retries retries)
+    Upload(S3Client s3, String bucket, String key, String address, PartSizes sizes, Retries retries, Map<String, String> metadata)
             throws IOException {
         this.s3 = s3;
         this.bucket = bucket;
@@ -60,11 +61,13 @@ public final class Upload extends OutputStream {
         this.sizes = sizes;
         this.retries = retries;
         this.part = new byte[sizes.bytesOf(1)];
+        Map<String, String> marked = new HashMap<>(metadata);
+        marked.put(MARKER, marker);
         try {
             this.id = s3.createMultipartUpload(request -> request.bucket(bucket)
                             .key(key)
                             .contentType(MEDIA_TYPE)
-                            .metadata(Map.of(MARKER, marker)))
+                            .metadata(marked))
                     .uploadId();
         } catch (SdkException failed) {
             throw Bucket.failure(address, failed);

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
@@ -303,9 +304,34 @@ class SharedPrefixTest {
                 .hasSize(5)
                 .anyMatch(line -> line.contains(" - claim unreadable cut"))
                 .endsWith(
-                        "1970-01-01T00:00:03Z b claim full ashlar-b3000.backup",
-                        "1970-01-01T00:00:02Z a claim,bucket full ashlar-a2000.backup",
-                        "1970-01-01T00:00:01Z a bucket full ashlar-a1000.backup");
+                        "1970-01-01T00:00:03Z b claim full ashlar-b3000.backup 1 " + backup("b3000").length,
+                        "1970-01-01T00:00:02Z a claim,bucket full ashlar-a2000.backup 1 " + backup("a2000").length,
+                        "1970-01-01T00:00:01Z a bucket full ashlar-a1000.backup - " + backup("a1000").length);
+    }
+
+    @Test
+    void theListHasTheKeysOfACopyWithoutItsFile() throws IOException {
+        given("a1", null);
+        backUp("a2");
+        Files.delete(volume.resolve(name("a1")));
+
+        assertThat(run("restore", volume.toString(), "--list")).as(log).isZero();
+
+        assertThat(log.replaceAll(" +", " ")).contains("a bucket full ashlar-a1.backup 1 ");
+    }
+
+    /** Regression: a wrong key for the bucket hid the backups in the volume. */
+    @Test
+    void aBrokenBucketHidesNoBackupOfTheVolume() throws IOException {
+        given("a1", "a1 a2");
+        s3.chaos = _ -> Optional.of(FakeS3.error(403, "InvalidAccessKeyId"));
+
+        assertThat(run("restore", volume.toString(), "--list")).as(log).isZero();
+        assertThat(log).contains("warning: the bucket cannot be read", name("a1"));
+
+        assertThat(verify(volume)).isNotZero();
+        assertThat(log).contains("may have a newer", volume.resolve(name("a1")).toString());
+        assertThat(verify(volume.resolve(name("a1")))).isZero();
     }
 
     private void given(String files, String objects) throws IOException {

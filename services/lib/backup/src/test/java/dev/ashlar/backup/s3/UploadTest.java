@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 
 import org.junit.jupiter.api.Tag;
@@ -109,7 +110,7 @@ class UploadTest {
                     default -> null;
                 });
         PartSizes scaled = new PartSizes(sizes.firstBytes() >> 20, sizes.stepBytes() >> 20);
-        try (Upload upload = new Upload(s3, "bucket", "key", "address", scaled, new Retries(1, Duration.ofMillis(1)))) {
+        try (Upload upload = new Upload(s3, "bucket", "key", "address", scaled, new Retries(1, Duration.ofMillis(1)), Map.of())) {
             upload.write(content);
             upload.complete();
         }

@@ -25,13 +25,17 @@ class RestoreGuardsTest {
                 *resourcequotas*) echo "${QUOTA:-}" | tr , '\\n' ;;
                 *'pods --field-selector'*)
                   printf 'pod %s requests.cpu 0.1 limits.memory 512Mi 256Mi\\n' store-{0,1} coordinator-{0,1,2} ;;
-                *'jobs -o jsonpath'*) echo "${BACKUP:-}" ;;
+                *'jobs -o jsonpath'*) [ -e ../deleted ] || echo "${BACKUP:-}" ;;
+                *'delete job nightly'*) touch ../deleted ;;
+                *'job-name=nightly'*) echo "${POD:-}" ;;
+                *'job rollout-'*conditions* | *'job recover-'*conditions*) echo Complete ;;
+                *'job recover-'*args*) echo /backup/point-in-time.backup ;;
                 *'job restore'*args*) echo "${ARGS-restore /backup/a.backup}" ;;
                 *'job restore'*completionTime*) echo 2020-01-01T00:00:00Z ;;
                 *'job restore'*conditions*) echo "${JOB:-}" ;;
                 *'job backup-'*conditions*) echo Complete ;;
                 *'create job backup-'*) echo '{"apiVersion": "batch/v1", "kind": "Job", "spec": {}}' ;;
-                *'create -f -') cat > /dev/null; [ -n "${REPORT+set}" ] ;;
+                *'create -f -') cat > ../created; [ -n "${REPORT+set}" ] ;;
                 *terminated.message*) echo "${REPORT:-}" ;;
                 *' logs '*) echo "${LOG:-}" ;;
                 *'pvc -o name') printf 'pvc/%s\\n' backup ${CLAIMS:-} ;;
@@ -62,6 +66,53 @@ class RestoreGuardsTest {
 
         assertThat(run("BACKUP='nightly|backup|Complete' bin/rollout switch stopped"))
                 .contains("pushed");
+    }
+
+    /** Regression: a backup that began under a wrong tag blocked restores for six hours. */
+    @Test
+    void aBackupThatCannotStartBlocksNothing() throws Exception {
+        assertThat(run("BACKUP='nightly|backup|' POD='nightly-1|u||no such image' bin/rollout switch stopped"))
+                .contains("deleting the backup nightly", "no such image", "pushed");
+    }
+
+    @Test
+    void theRestoreOfAKeyspaceIsOneJobAndNoCommit() throws Exception {
+        String head = user.git("rev-parse", "HEAD");
+
+        assertThat(run("""
+                REPORT= LOG='restore: restored 2 keys' WAIT=1 bin/rollout restore b.backup --keyspace team-a \\
+                  --prefix "it's, \\$(HOME)"; tr -d ' \\n' < ../created"""))
+                .contains("done: restored 2 keys")
+                .contains("[\"restore\",\"/backup/b.backup\",\"--keyspace=team-a\",\"--prefix=it's,$$(HOME)\"]");
+
+        assertThat(user.git("rev-parse", "HEAD")).isEqualTo(head);
+        assertThat(refused("bin/rollout restore --yes --prefix app/")).contains("needs --keyspace");
+        assertThat(refused("bin/rollout restore --yes --keyspace=")).contains("not the name of a keyspace");
+        assertThat(refused("bin/rollout restore --yes --keyspace")).contains("needs a value");
+    }
+
+    @Test
+    void aKeyspaceReturnsToATimeByARecoveryThatIsWithdrawn() throws Exception {
+        String said = run("REPORT= WAIT=1 bin/rollout restore 2027-01-31T14:05:09Z --keyspace=a; cat ../created");
+
+        assertThat(said).contains("\"/backup/point-in-time.backup\"", "--keyspace=a");
+        assertThat(user.git("log", "-2", "--format=%s", "origin/main").lines())
+                .containsExactly("End the recovery", "Recover the state of 2027-01-31T14:05:09Z");
+        assertThat(user.git("diff", "HEAD~2")).isEmpty();
+    }
+
+    @Test
+    void aBrokenBucketHidesNoBackupButDecidesNothing() throws Exception {
+        String broken = """
+                REPORT= WAIT=1 LOG=$'warning: the bucket cannot be read\\nTIME \\n2027-01-31T02:30:00Z  c  claim  full  b.backup' \
+                """;
+
+        assertThat(run(broken + "bin/rollout backups")).contains("warning: the bucket", "b.backup");
+
+        user.given("gitops/production/make-overlay archived images.example s3 archiver");
+        user.push();
+        assertThat(run("! " + broken + "OVERLAY=archived FOLLOWED=archived bin/rollout restore latest --yes"))
+                .contains("the bucket cannot be read. Fix the cause");
     }
 
     @Test

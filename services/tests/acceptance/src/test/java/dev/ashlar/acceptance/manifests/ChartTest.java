@@ -327,6 +327,16 @@ class ChartTest {
         assertThat(own.only("CronJob/backup")).isEqualTo(shared.only("CronJob/backup"));
     }
 
+    /** Regression: the cluster formed empty and open, and one put made the restore refuse. */
+    @Test
+    void aRestoreIsAwaitedWithoutAutomaticRolloutsToo() throws Exception {
+        String values = "{rollout: {automatic: false}, backup: {enabled: true}, restore: {enabled: %s}}";
+
+        assertThat(variables(helm(values.formatted(true)).only("StatefulSet/coordinator")))
+                .containsEntry("ASHLAR_AWAIT_RESTORE", "true");
+        assertThat(helm(values.formatted(false)).toString()).doesNotContain("ASHLAR_AWAIT_RESTORE");
+    }
+
     @Test
     void checkpointsAreOptionalAndARestoreChangesNoPod() throws Exception {
         String values = "{rollout: {automatic: true}, backup: {enabled: true, checkpoint: X}, restore: {enabled: X}}";
