@@ -123,16 +123,16 @@ check_destination() {
 # Argo CD's health check
 
 plan_health_check() {
-  local present wanted effect='adds a health check for the StatefulSets'
+  local present wanted effect="adds Ashlar's health check"
   [ "$health_check" != skip ] || return 0
-  if ! present=$(object_field "$argocd" configmap/argocd-cm '{.data}') || ! wanted=$(health_patch --dry-run=client -o 'jsonpath={.data}'); then
+  if ! present=$(object_field "$argocd" configmap/argocd-cm '{.data}') || ! write_health_patch || ! wanted=$(health_patch --dry-run=client -o 'jsonpath={.data}'); then
     install_refused "cannot read argocd-cm in $argocd: correct argocd= in $production/bootstrap, or add --no-health-check"
   fi
   [ "$present" != "$wanted" ] || health_check=current
   [ "$health_check" = ask ] || return 0
-  [[ $present != *health.apps_StatefulSet* ]] || effect='REPLACES YOUR OWN health check for the StatefulSets'
-  [[ $present != *status.ashlar.dev* ]] || effect="replaces another version of Ashlar's health check, with any edits of yours, for the StatefulSets"
-  say "a patch of argocd-cm $effect of all applications. Without it, Argo CD can show Healthy for a cluster that has no quorum"
+  [[ $present != *health.apps_StatefulSet* ]] || effect="puts Ashlar's health check before YOUR OWN, which still judges other StatefulSets"
+  [[ $present != *status.ashlar.dev* ]] || effect="replaces another version of Ashlar's health check, with any edits in Ashlar's part"
+  say "a patch of argocd-cm $effect. Without it, Argo CD can show Healthy for a cluster that has no quorum"
   has_terminal || install_refused "there is no terminal to ask: add --yes to patch argocd-cm, or --no-health-check"
   ask 'Patch argocd-cm? [y/N]'
   case $reply in
@@ -141,12 +141,21 @@ plan_health_check() {
   esac
 }
 
-health_patch() { kube_loud -n "$argocd" patch configmap argocd-cm --patch-file "$own_manifests/argocd/health.yaml" "$@"; }
+present_health_check() { object_field "$argocd" configmap/argocd-cm '{.data.resource\.customizations\.health\.apps_StatefulSet}'; }
+health_patch() { kube_loud -n "$argocd" patch configmap argocd-cm --patch-file "$scratch/health.yaml" "$@"; }
+
+# Argo CD has one script for all StatefulSets. Ashlar's last line is for those of others, and an earlier script takes its place.
+write_health_patch() {
+  local others marker=$'-- The StatefulSets of other applications:\n'
+  others=$(present_health_check) || return
+  others=${others#*"$marker"}
+  [[ -n $others && $others != *status.ashlar.dev* ]] || others='return builtin()'
+  { sed '$d' "$own_manifests/argocd/health.yaml"; printf '    %s\n' "${others//$'\n'/$'\n    '}"; } > "$scratch/health.yaml"
+}
 
 patch_health_check() {
   local earlier file
-  earlier=$(object_field "$argocd" configmap/argocd-cm '{.data.resource\.customizations\.health\.apps_StatefulSet}') ||
-    install_refused "cannot read argocd-cm in $argocd"
+  earlier=$(present_health_check) || install_refused "cannot read argocd-cm in $argocd"
   if [ -n "$earlier" ]; then
     file=$(git rev-parse --absolute-git-dir)/health-check-$(date -u +%Y%m%d-%H%M%S).lua
     printf '%s\n' "$earlier" > "$file"
@@ -203,15 +212,13 @@ check_secrets_folder() { # SECRET FILE
     install_refused "$secrets_folder is in this repository, where it could be committed: name another folder with --secrets"
 }
 
-api_server() { kube config view --minify -o 'jsonpath={.clusters[0].cluster.server}' || true; }
-
-# A cluster that is rebuilt must get its old secrets, and a new cluster must not get those of another.
+# The folder is only a copy of the Secrets, so it replaces a lost one only when the operator names it. A cluster that is
+# rebuilt must not get new secrets by accident either.
 check_default_folder() { # SECRET FILE
-  if uses '(stop|restore)' && ! uses beside; then
-    [ -f "$secrets_folder/$2" ] ||
-      install_refused "the Secret $1 is missing, and $secrets_folder has no $2. Name the saved folder with --secrets. If the named folder lacks it too, a new one is made, which all clients then need"
-  elif [ -f "$secrets_folder/$2" ] && ! api_server | cmp -s - "$secrets_folder/api-server"; then
-    install_refused "$secrets_folder was not made for this Kubernetes cluster, so check the context. To use that folder or a new one, name it with --secrets"
+  if [ -f "$secrets_folder/$2" ]; then
+    install_refused "the Secret $1 is missing, so check the context. $secrets_folder has a copy, which would also bring back tokens or a CA that were revoked after it was saved. To use it, add --secrets $(printf %q "$secrets_folder"). For new secrets, name an empty folder"
+  elif uses '(stop|restore)' && ! uses beside; then
+    install_refused "the Secret $1 is missing, and $secrets_folder has no $2. Name the saved folder with --secrets. If the named folder lacks it too, a new one is made, which all clients then need"
   fi
 }
 
@@ -245,20 +252,24 @@ create_secrets() {
   [ -z "$others" ] || install_failed "create these Secrets in $namespace yourself (docs/operations/overlay.md#secrets):$others"
 }
 
-# Unlike `apply`, `create` fails if somebody else has made the Secret meanwhile. make-tokens later uses `apply`.
-create_secret() { kube_loud -n "$namespace" create secret generic "$@" --save-config || install_failed "cannot create the Secret $1"; }
+# Unlike `apply`, `create` fails if somebody else has made the Secret meanwhile.
+create_secret() { kube_loud -n "$namespace" create secret generic "$@" || install_failed "cannot create the Secret $1"; }
 
 claim_secrets_folder() (
   umask 077
-  mkdir -p "$secrets_folder" && overlay_source > "$secrets_folder/owner" && api_server > "$secrets_folder/api-server"
+  mkdir -p "$secrets_folder" && overlay_source > "$secrets_folder/owner"
 )
 
 # tokens.json moves last, so an interrupted run leaves no hash without its token.
 provide_tokens() {
   claim_secrets_folder || return
-  [ ! -f "$secrets_folder/tokens.json" ] || { say "using the tokens in $secrets_folder"; return; }
+  if [ -f "$secrets_folder/tokens.json" ]; then
+    say "using these tokens of $secrets_folder. Remove any that were revoked after it was saved:"
+    "$own_manifests/components/auth/make-tokens" --offline --list "$secrets_folder"
+    return
+  fi
   say "making new tokens in $secrets_folder"
-  "$own_manifests/components/auth/make-tokens" "$scratch/tokens" admin:admin 2> "$scratch/issued" > /dev/null &&
+  "$own_manifests/components/auth/make-tokens" --offline "$scratch/tokens" admin:admin 2> "$scratch/issued" &&
     (umask 077 && sed -n 's/^admin: //p' "$scratch/issued" | tr -d '\n' > "$scratch/tokens/admin-token") &&
     mv "$scratch"/tokens/*-token "$scratch/tokens/tokens.json" "$secrets_folder/"
 }
@@ -271,7 +282,7 @@ provide_certificate() {
   elif [[ -f $secrets_folder/ca.crt && ! -f $secrets_folder/ca.key ]]; then
     install_failed "$secrets_folder has a CA without its key, and no valid tls.crt: put one there"
   elif ! NAMESPACE=$namespace DOMAIN=$(parameter clusterDomain) DAYS=$certificate_days ROTATE='' \
-    "$own_manifests/components/tls/make-certificates" "$secrets_folder" > "$scratch/certified" 2>&1; then
+    "$own_manifests/components/tls/make-certificates" --offline "$secrets_folder" > "$scratch/certified" 2>&1; then
     cat "$scratch/certified" >&2
     return 1
   fi

@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2154 # sourced by ../run
 # The chart and images of the last release, with the values of the install guide, follow "With Helm" in
-# docs/operations/upgrade.md under load: an upgrade, and its rollback. No request fails, and the tokens and claims stay.
+# docs/operations/upgrade.md under load: an upgrade, and its rollback. The old values are refused until they state what
+# they had by default. No request fails, and the tokens and claims stay.
 released=94feb822
 helm_up || { not_run "there is no Helm here (HELM)"; return 0; }
 client_up
@@ -17,7 +18,7 @@ etcd:
     team-a: {quota: 128MiB, rate: 500, retention: 1h}
 Y
 helm_says() { "$HELM" "$@" -n "$namespace" > "$work/helm.out" 2>&1 || die "helm $1: $(tail -3 "$work/helm.out")"; }
-admin_secret() { kn get secret ashlar-auth -o 'jsonpath={.data.admin-token}' | base64 -d; }
+admin_secret() { release_secret ashlar-auth admin-token; }
 claim_uids() { kn get pvc -o 'jsonpath={.items[*].metadata.uid}'; }
 all_pods_run() { # TAG
   local images
@@ -38,9 +39,17 @@ load_start helm-upgrade
 # The images of this version are in the registry already.
 make -s -o images publish REGISTRY="${PUSH_REGISTRY:-$REGISTRY}" PLAIN_HTTP="${PLAIN_HTTP:-false}" HELM="$HELM" > "$work/publish" 2>&1 ||
   die "make publish: $(tail -3 "$work/publish")"
+upgrade=(upgrade ashlar "oci://${PUSH_REGISTRY:-$REGISTRY}/charts/ashlar" --version "$built_version" --plain-http="${PLAIN_HTTP:-false}")
+is_refused() { # TEXT [ARGUMENT...]
+  ! "$HELM" "${upgrade[@]}" -n "$namespace" -f "$work/values.yaml" "${@:2}" > "$work/helm.out" 2>&1 || die "the upgrade was accepted"
+  grep -qF -- "$1" "$work/helm.out" || die "'$1' is missing in: $(cat "$work/helm.out")"
+}
+is_refused backup.s3Secret=none
+sed -n '/do not set:/,$s/^  //p' "$work/helm.out" > "$work/kept.yaml"
+is_refused 'a change needs a stop' --set backup.s3Secret=none
+is_refused 'Set store.storage=1Gi' --set backup.s3Secret=none,tls.enabled=false
 began=$(now_ms)
-helm_says upgrade ashlar "oci://${PUSH_REGISTRY:-$REGISTRY}/charts/ashlar" --version "$built_version" -f "$work/values.yaml" \
-  --plain-http="${PLAIN_HTTP:-false}"
+helm_says "${upgrade[@]}" -f "$work/kept.yaml" -f "$work/values.yaml" --set backup.s3Secret=none
 all_pods_run "$built_version"
 seen "all pods run $built_version $(ms_since "$began") after helm upgrade"
 

@@ -28,7 +28,7 @@ switch_mode() { # stopped, recovery, or $ENVIRONMENT
 
 fill_in() { # NAME
   local ENVIRONMENT=overlays/$1 said
-  said=$(cd "$(deployed)" && REPO_URL=$GIT_URL TAG=$built_version gitops/production/make-overlay "$(overlay_folder)" "$REGISTRY" 2>&1) ||
+  said=$(cd "$(deployed)" && REPO_URL=$GIT_URL TAG=$built_version gitops/production/make-overlay "$(overlay_folder)" "$REGISTRY" --trial 2>&1) ||
     die "$said"
   # With it, the pod of a lost or cordoned node stays Pending on three nodes, as the drills of such faults expect.
   [ -z "${SEPARATE_NODES:-}" ] || add_component store separate-nodes
@@ -47,7 +47,7 @@ without_tokens() {
 deploy_up() {
   local name
   new_repository "$(deployed)" "$GIT_PUSH_URL"
-  cp -r gitops "$(deployed)/"
+  cp -r gitops bin "$(deployed)/"
   for name in rolling partitioned recovery production; do fill_in "$name"; done
   [ -z "${on_kind:-}" ] || without_policies
   push "Install Ashlar"
@@ -63,7 +63,11 @@ start_cluster() {
 
 # Every installation of a run gets the same tokens.
 install_tokens() {
-  gitops/components/auth/make-tokens --add "$work/auth" admin:admin 2>> "$work/tokens" | sh > /dev/null
+  if [ ! -d "$work/auth" ]; then
+    gitops/components/auth/make-tokens "$work/auth" admin:admin 2> "$work/tokens" | sh > /dev/null
+  elif ! kn get secret ashlar-auth > /dev/null 2>&1; then
+    gitops/components/auth/make-tokens --restore "$work/auth" 2> /dev/null | sh > /dev/null
+  fi
   admin_token=$(sed -n 's/^admin: //p' "$work/tokens")
   client_up
   feed_client 'cat > /tmp/curlrc' <<< "header = \"Authorization: Bearer $admin_token\""

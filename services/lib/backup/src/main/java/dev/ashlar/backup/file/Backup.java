@@ -6,6 +6,7 @@ import java.io.PushbackInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.CheckpointFile;
@@ -42,6 +43,15 @@ public sealed interface Backup permits Contents, Checkpoint {
         return isCheckpoint ? Checkpoint.skim(file) : verify(file, progress);
     }
 
+    /** The {@link #allKeys} of a file; empty if it is damaged or cannot be read. */
+    static OptionalLong keysIn(Path file) {
+        try {
+            return OptionalLong.of(inspect(file, Progress.silent()).allKeys());
+        } catch (IOException unreadable) {
+            return OptionalLong.empty();
+        }
+    }
+
     BackupHeader header();
 
     /** Number of keys of {@code /v1/kv}. */
@@ -67,12 +77,16 @@ public sealed interface Backup permits Contents, Checkpoint {
      * file of a cluster below data format 4 can have the mark of a restore that has begun.
      */
     default Optional<String> shortcoming() {
-        if (restoreMark()
-                .filter(state -> state.startsWith(ShardManifest.RESTORE_BEGUN))
-                .isPresent()) {
+        if (isPartlyRestored()) {
             return Optional.of("comes from a partly restored cluster");
         }
         return allKeys() > (restoreMark().isPresent() ? 1 : 0) ? Optional.empty() : Optional.of("has no keys");
+    }
+
+    default boolean isPartlyRestored() {
+        return restoreMark()
+                .filter(state -> state.startsWith(ShardManifest.RESTORE_BEGUN))
+                .isPresent();
     }
 
     /** What a partial backup lacks, as a predicate. */

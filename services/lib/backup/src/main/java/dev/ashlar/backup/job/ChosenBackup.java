@@ -33,36 +33,54 @@ record ChosenBackup(Path file, Backup contents) {
 
     private static Optional<ChosenBackup> newest(Path directory, Optional<Bucket> bucket) throws IOException {
         List<StoredBackup> files = StoredBackup.in(directory);
-        List<StoredBackup> objects = bucket.isPresent() ? bucket.get().list() : List.of();
+        List<StoredBackup> objects = bucket.isPresent() ? objects(bucket.get(), directory, files) : List.of();
         // An unreadable object has the time of its upload, which must not make the file of that name the newest.
         Stream<StoredBackup> usable = objects.stream()
                 .filter(object -> object.hasHeader() || !Files.exists(directory.resolve(object.name())));
         List<StoredBackup> backups = Stream.concat(files.stream(), usable)
                 .sorted(StoredBackup.NEWEST_FIRST)
                 .toList();
+        // A name that both places have means the file in the volume.
+        List<StoredBackup> named = backups.stream()
+                .filter(backup -> files.contains(backup) || !Files.exists(directory.resolve(backup.name())))
+                .toList();
+        String choices = ", so nothing was restored. Set restoreFrom to the right one, or name it to `rollout restore`."
+                + " The newest are "
+                + Origins.choices(
+                        named, backup -> directory.resolve(backup.name()).toString());
         // Before any download, which would make another cluster's backup the newest one in the volume.
         if (Origins.areInterleaved(backups) || !haveOneHistory(files, objects)) {
-            // A name that both places have means the file in the volume.
-            List<StoredBackup> named = backups.stream()
-                    .filter(backup -> files.contains(backup) || !Files.exists(directory.resolve(backup.name())))
-                    .toList();
-            throw new RefusedException(
-                    "the backups belong to several clusters, so nothing was restored. Set restoreFrom"
-                            + " to the right one. The newest are "
-                            + Origins.choices(
-                                    named,
-                                    backup -> directory.resolve(backup.name()).toString()));
+            throw new RefusedException("the backups belong to several clusters" + choices);
         }
         Set<String> tried = new HashSet<>();
         for (StoredBackup backup : backups) {
             if (!backup.isBeforeRestore() && tried.add(backup.name())) {
                 Optional<ChosenBackup> chosen = candidate(backup, directory, bucket);
+                if (chosen.isPresent() && Origins.isOfFreshStart(chosen.get().contents, backups)) {
+                    throw new RefusedException("the newest backup is of a cluster that began empty, and an earlier"
+                            + " cluster has backups too" + choices);
+                }
                 if (chosen.isPresent()) {
                     return chosen;
                 }
             }
         }
         return Optional.empty();
+    }
+
+    private static List<StoredBackup> objects(Bucket bucket, Path directory, List<StoredBackup> files)
+            throws IOException {
+        try {
+            return bucket.list();
+        } catch (IOException broken) {
+            throw new IOException(
+                    "the bucket may have a newer backup, and cannot be read: " + broken.getMessage()
+                            + Origins.newest(files)
+                                    .map(file -> ". Repair it, or name a backup of the claim, whose newest is "
+                                            + directory.resolve(file.name()))
+                                    .orElse(""),
+                    broken);
+        }
     }
 
     private static Optional<ChosenBackup> candidate(StoredBackup backup, Path directory, Optional<Bucket> bucket)

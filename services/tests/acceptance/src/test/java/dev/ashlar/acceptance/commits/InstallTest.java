@@ -20,10 +20,10 @@ class InstallTest {
             [ "$1" != -n ] || shift 2
             cd "${0%/*}/cluster"
             case "$*" in
-              config*) echo "${CONTEXT:-first}" ;;
+              config*) echo first ;;
               get*) [ ! -e "${2##*/}" ] || cat "${2##*/}" ;;
               patch*--dry-run*) echo current ;;
-              patch*) echo current > argocd-cm; echo patch >> ../changes ;;
+              patch*) cp "$5" ../patch.yaml; echo current > argocd-cm; echo patch >> ../changes ;;
               apply*) echo apply >> ../changes ;;
               'create secret'*)
                 for word; do [[ $word != --from-* ]] || cat "${word#*=}" || exit; done > "$4"
@@ -44,7 +44,7 @@ class InstallTest {
     void pushAnOverlay(@TempDir Path directory) throws Exception {
         user = Installation.create(directory);
         user.given("""
-                gitops/production/make-overlay kv r --tls --s3 &&
+                gitops/production/make-overlay kv r --s3 &&
                 git add kv && git commit -q -m Install && git push -q origin main""");
         Files.createDirectory(directory.resolve("cluster"));
         Files.writeString(directory.resolve("kubectl"), KUBECTL);
@@ -71,9 +71,9 @@ class InstallTest {
         user.run(INSTALL + OPTIONS);
         user.run("mv ../cluster ../lost && mkdir ../cluster && OVERLAY=kv bin/rollout switch stopped");
 
-        String said = user.run("CONTEXT=second WAIT=60" + INSTALL + OPTIONS);
+        String said = user.run("WAIT=60" + INSTALL + OPTIONS + "--secrets '" + SAVED + "'");
 
-        assertThat(said).endsWith("bin/rollout restore latest");
+        assertThat(said).contains("using these tokens", "\nadmin ").endsWith("bin/rollout restore latest");
         assertThat(user.run("diff -r ../lost ../cluster")).isEmpty();
     }
 
@@ -87,10 +87,10 @@ class InstallTest {
     }
 
     @Test
-    void anotherKubernetesClusterDoesNotGetTheSecretsByDefault() throws Exception {
+    void aMissingSecretDoesNotGetTheSavedCopyByDefault() throws Exception {
         user.run(INSTALL + OPTIONS + "&& rm ../cluster/*");
 
-        assertThat(user.refused("CONTEXT=second" + INSTALL + OPTIONS)).contains("check the context");
+        assertThat(user.refused(INSTALL + OPTIONS)).contains("check the context", "revoked", "--secrets");
 
         assertThat(user.file("../cluster")).isEmptyDirectory();
     }
@@ -139,6 +139,23 @@ class InstallTest {
         user.run(INSTALL + OPTIONS);
 
         assertThat(changes).content().contains("apply");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'hs = {}|  return hs',                                                             'hs = {}|      return hs'",
+        "'status.ashlar.dev|-- The StatefulSets of other applications:|hs = {}|return hs', 'hs = {}|    return hs'",
+        "'return status.ashlar.dev',                                                        'return builtin()'"
+    })
+    void otherApplicationsKeepTheirHealthCheck(String earlier, String others) throws Exception {
+        Files.writeString(user.file("../cluster/argocd-cm"), earlier.replace('|', '\n'));
+
+        user.run(INSTALL + OPTIONS);
+
+        assertThat(user.file("../patch.yaml"))
+                .content()
+                .contains("function ofCluster()")
+                .endsWith("    end\n    -- The StatefulSets of other applications:\n    " + others.replace('|', '\n') + "\n");
     }
 
     @Test
