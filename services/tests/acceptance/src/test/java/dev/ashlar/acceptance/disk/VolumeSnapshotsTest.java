@@ -71,6 +71,7 @@ class VolumeSnapshotsTest {
 
         intact.start();
         awaitValue(cluster.stores(), "paid");
+        cluster.coordinators().getFirst().start();
         cluster.awaitFullyReplicated();
         assertThat(intact.logContains("older copy") || behind.logContains("older copy"))
                 .as("an honest disk is marked")
