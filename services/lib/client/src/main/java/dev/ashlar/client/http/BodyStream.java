@@ -7,6 +7,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -80,6 +81,21 @@ final class BodyStream extends InputStream implements HttpResponse.BodySubscribe
         int count = Math.min(length, buffer.remaining());
         buffer.get(into, offset, count);
         return count;
+    }
+
+    /** Copies the bytes once. The inherited method copies them twice, and takes 16 KiB for the smallest body. */
+    @Override
+    public byte[] readAllBytes() throws IOException {
+        List<ByteBuffer> parts = new ArrayList<>();
+        int bytes = 0;
+        while (hasMore()) {
+            parts.add(buffer.slice());
+            bytes = Math.addExact(bytes, buffer.remaining());
+            buffer.position(buffer.limit());
+        }
+        ByteBuffer all = ByteBuffer.allocate(bytes);
+        parts.forEach(all::put);
+        return all.array();
     }
 
     private boolean hasMore() throws IOException {

@@ -58,10 +58,15 @@ public final class JsonValue implements Iterable<JsonValue> {
     public static JsonValue parse(byte[] json) throws IOException {
         // Given bytes, Jackson would guess the encoding, and accept some sequences that are not UTF-8.
         try {
-            return parse(StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(json))
-                    .toString());
+            // The constructor copies less than a decoder, but replaces invalid bytes by U+FFFD, which is valid too.
+            String text = new String(json, StandardCharsets.UTF_8);
+            if (text.indexOf(0xfffd) >= 0) {
+                text = StandardCharsets.UTF_8
+                        .newDecoder()
+                        .decode(ByteBuffer.wrap(json))
+                        .toString();
+            }
+            return parse(text);
         } catch (CharacterCodingException notText) {
             throw new IOException("it is not UTF-8");
         }

@@ -110,4 +110,13 @@ class JsonValueTest {
     private static JsonValue parse(String json) throws IOException {
         return JsonValue.parse(json.getBytes(StandardCharsets.UTF_8));
     }
+
+    @Test
+    void theReplacementCharacterIsTextButAnInvalidByteIsNot() throws IOException {
+        byte[] replacement = {'"', (byte) 0xef, (byte) 0xbf, (byte) 0xbd, '"'};
+
+        assertThat(JsonValue.parse(replacement).asText()).isEqualTo(Character.toString(0xfffd));
+        assertThatThrownBy(() -> JsonValue.parse(new byte[] {'"', (byte) 0xff, '"'}))
+                .hasMessage("it is not UTF-8");
+    }
 }
