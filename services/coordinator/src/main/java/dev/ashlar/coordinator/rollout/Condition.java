@@ -26,7 +26,8 @@ record Condition(Cause cause, String message) {
     private static final int MESSAGE_CHARS_MAX = 600;
 
     /** The values that remove the annotations. */
-    static final Map<String, String> ABSENT = Map.of(HEALTH, "", CAUSE, "", MESSAGE, "", GENERATION, "", REVISION, "", QUORUM, "");
+    static final Map<String, String> ABSENT =
+            Map.of(HEALTH, "", CAUSE, "", MESSAGE, "", GENERATION, "", REVISION, "", QUORUM, "");
 
     enum Cause {
         SERVING,
@@ -75,7 +76,8 @@ record Condition(Cause cause, String message) {
 
     /** The warning for the cluster's status, which shows the other causes already. */
     Optional<String> warning() {
-        return Optional.of(cause.word().replace('-', '_') + ": " + message).filter(_ -> cause.isTooFewPods() || cause == Cause.POD_FAILING);
+        return Optional.of(cause.word().replace('-', '_') + ": " + message)
+                .filter(_ -> cause.isTooFewPods() || cause == Cause.POD_FAILING);
     }
 
     /**
@@ -88,12 +90,18 @@ record Condition(Cause cause, String message) {
     Map<String, String> annotations(JsonNode coordinators, String revision, int voters) {
         int quorum = voters / 2 + 1;
         return Map.of(
-                HEALTH, health(),
-                CAUSE, cause.word(),
-                MESSAGE, message,
-                GENERATION, Long.toString(generation(coordinators)),
-                REVISION, revision,
-                QUORUM, coordinators.at("/status/readyReplicas").asInt() >= quorum ? Integer.toString(quorum) : "");
+                HEALTH,
+                health(),
+                CAUSE,
+                cause.word(),
+                MESSAGE,
+                message,
+                GENERATION,
+                Long.toString(generation(coordinators)),
+                REVISION,
+                revision,
+                QUORUM,
+                coordinators.at("/status/readyReplicas").asInt() >= quorum ? Integer.toString(quorum) : "");
     }
 
     private static long generation(JsonNode set) {

@@ -154,17 +154,26 @@ public final class ConditionLoop {
         if (rule.isEmpty()) {
             rule = Optional.of(new ConditionRule(Condition.inherited(own.get()), seen.nowMs()));
         }
-        Facts facts = facts(kubernetes, stores.get(), own.get(), seen, rule.get().last());
+        Facts facts =
+                facts(kubernetes, stores.get(), own.get(), seen, rule.get().last());
         Condition before = Condition.inherited(own.get());
-        Condition condition = faults(kubernetes, stores.get(), own.get()).over(rule.get().next(facts, seen.nowMs()), before);
+        Condition condition =
+                faults(kubernetes, stores.get(), own.get()).over(rule.get().next(facts, seen.nowMs()), before);
         if (!condition.equals(before)) {
             LOG.infof("The cluster is %s. %s", condition.health(), condition.message());
         }
         warning = condition.warning();
-        resources.annotate(path, own.get(), condition.annotations(own.get(), environment.get(POD_REVISION), group.status().voters().size()));
+        resources.annotate(
+                path,
+                own.get(),
+                condition.annotations(
+                        own.get(),
+                        environment.get(POD_REVISION),
+                        group.status().voters().size()));
     }
 
-    private Faults faults(StatefulSets kubernetes, JsonNode stores, JsonNode own) throws IOException, InterruptedException {
+    private Faults faults(StatefulSets kubernetes, JsonNode stores, JsonNode own)
+            throws IOException, InterruptedException {
         long nowS = Instant.now().getEpochSecond();
         List<Faults.DownPod> down = new ArrayList<>(kubernetes.downPods(own, nowS));
         // An automatic rollout reports its own failing pods, and takes them back.

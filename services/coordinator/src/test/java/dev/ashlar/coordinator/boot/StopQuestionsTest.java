@@ -21,15 +21,21 @@ class StopQuestionsTest {
     @Test
     void aNewDiskDoesNotRespondForTheLostOne() {
         Member leader = new Member(id("a", 1).toString(), 1);
-        List<Member> voters = List.of(leader, new Member(id("b", 1).toString(), 2), new Member(id("c", 1).toString(), 3));
+        List<Member> voters = List.of(
+                leader,
+                new Member(id("b", 1).toString(), 2),
+                new Member(id("c", 1).toString(), 3));
         GroupStatus status = new GroupStatus(
                 0, leader, GroupStatus.Role.LEADER, 1, Optional.of(leader), 9, 9, 9, 9, 0, voters, List.of(), Map.of());
 
-        assertThat(StopQuestions.silent(status, List.of(answer(id("b", 1)), answer(id("c", 2))))).containsExactly("c");
+        assertThat(StopQuestions.silent(status, List.of(answer(id("b", 1)), answer(id("c", 2)))))
+                .containsExactly("c");
     }
 
     private static Answer answer(StoreId id) {
-        return new Answer(id.name(), Optional.of(new BootstrapStatus(
-                id.name(), id.diskId(), "", "", "", List.of(), 4, 0, ProcessReport.UNKNOWN, List.of())));
+        return new Answer(
+                id.name(),
+                Optional.of(new BootstrapStatus(
+                        id.name(), id.diskId(), "", "", "", List.of(), 4, 0, ProcessReport.UNKNOWN, List.of())));
     }
 }

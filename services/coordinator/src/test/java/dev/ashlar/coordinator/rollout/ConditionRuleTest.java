@@ -165,7 +165,8 @@ class ConditionRuleTest {
         ObjectNode set = new ObjectMapper().createObjectNode();
         set.withObject("/status").put("readyReplicas", ready);
 
-        assertThat(Condition.SERVING.annotations(set, "revision", voters)).containsEntry("status.ashlar.dev/health-quorum", quorum);
+        assertThat(Condition.SERVING.annotations(set, "revision", voters))
+                .containsEntry("status.ashlar.dev/health-quorum", quorum);
     }
 
     /** The condition when the facts have lasted for this time. */

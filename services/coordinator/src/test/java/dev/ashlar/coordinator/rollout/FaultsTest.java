@@ -31,7 +31,8 @@ class FaultsTest {
                     {"metadata": {"name": "coordinator-2"}, "status": {"containerStatuses": [{"name": "coordinator",
                       "state": {"waiting": {"reason": "ImagePullBackOff", "message": "pulling coordinator:typo"}}}]}}""");
 
-            Condition condition = new Faults(new StatefulSets(server.resources).downPods(set, 0), List.of()).over(SERVING, SERVING);
+            Condition condition =
+                    new Faults(new StatefulSets(server.resources).downPods(set, 0), List.of()).over(SERVING, SERVING);
 
             assertThat(condition.health()).isEqualTo("degraded");
             assertThat(condition.warning().orElseThrow())
@@ -58,7 +59,8 @@ class FaultsTest {
         "certificate_critical, KEYS_UNKNOWN, CERTIFICATE, Renew it.",
         "certificate_critical, NO_QUORUM,    NO_QUORUM,   Renew it. Cure."
     })
-    void aCertificateIsDegradedOnlyNearItsEndAndHidesNoOutage(String code, Cause ofCluster, Cause cause, String message) {
+    void aCertificateIsDegradedOnlyNearItsEndAndHidesNoOutage(
+            String code, Cause ofCluster, Cause cause, String message) {
         Faults faults = new Faults(List.of(), List.of(code + ": Renew it"));
 
         assertThat(faults.over(new Condition(ofCluster, "Cure."), SERVING)).isEqualTo(new Condition(cause, message));
@@ -66,7 +68,8 @@ class FaultsTest {
 
     @Test
     void aNewLeaderDoesNotKeepAFaultThatHasEnded() {
-        assertThat(new ConditionRule(new Condition(Cause.CERTIFICATE, "Renew it."), 0).last()).isEqualTo(Condition.STARTING);
+        assertThat(new ConditionRule(new Condition(Cause.CERTIFICATE, "Renew it."), 0).last())
+                .isEqualTo(Condition.STARTING);
     }
 
     private static Faults down(String pod, String state) {

@@ -77,6 +77,7 @@ class PodJsonTest {
     }
 
     private static Pod pod(String status) throws IOException {
-        return new PodJson(JSON.readTree("{\"status\": {" + status + "}}"), "store", NOW_S).toPod(2, JSON.createObjectNode());
+        return new PodJson(JSON.readTree("{\"status\": {" + status + "}}"), "store", NOW_S)
+                .toPod(2, JSON.createObjectNode());
     }
 }

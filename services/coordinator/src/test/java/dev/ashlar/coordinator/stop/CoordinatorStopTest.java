@@ -33,7 +33,8 @@ class CoordinatorStopTest {
                 THREE,
                 List.of(),
                 List.of(),
-                Map.of("coordinator-2", VoterHealth.HEALTHY.withLag(5_001)), 3);
+                Map.of("coordinator-2", VoterHealth.HEALTHY.withLag(5_001)),
+                3);
         assertThat(ask(behind, "coordinator-1")).containsExactly("coordinator-2 is 5001 entries behind");
     }
 
@@ -47,7 +48,8 @@ class CoordinatorStopTest {
                 THREE,
                 List.of(),
                 List.of(),
-                THREE.stream().collect(Collectors.toMap(name -> name, _ -> slow)), 3);
+                THREE.stream().collect(Collectors.toMap(name -> name, _ -> slow)),
+                3);
 
         assertThat(keepAsking(one, "coordinator-2")).containsExactly("coordinator-1 has a slow disk");
         assertThat(keepAsking(one, "coordinator-1")).isEmpty();

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.etcd.proto.KeyTableRow;

@@ -293,7 +293,8 @@ class KeyTableTest {
     void aLeaseHasItsTimeLeftByTheLastEntry() throws IOException {
         long lease = 4_711;
         assertThat(kv.shard.reader().leaseLeftMs(0, lease)).isZero();
-        kv.etcd(command().setLeaseGrant(LeaseGrantRequest.newBuilder().setID(lease).setTTL(9)));
+        kv.etcd(command()
+                .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(lease).setTTL(9)));
 
         kv.nowMs += 2_000;
         kv.one(KvFixture.put("key", "value"));

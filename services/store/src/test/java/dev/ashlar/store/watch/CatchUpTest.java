@@ -111,7 +111,8 @@ class CatchUpTest {
         alone.add(watch);
         while (!alone.isEmpty()) {
             alone.run(0, caughtUp::add);
-            CompletableFuture.runAsync(() -> {}, task -> loop.runOnContext(now -> task.run())).join();
+            CompletableFuture.runAsync(() -> {}, task -> loop.runOnContext(now -> task.run()))
+                    .join();
         }
         assertThat(caughtUp).contains(watch);
         assertThat(watch.position).containsExactly(tailer.positions());

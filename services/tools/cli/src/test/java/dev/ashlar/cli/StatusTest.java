@@ -76,7 +76,13 @@ class StatusTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"backup_overdue, 1", "certificate_critical, 1", "logins_broken, 1", "certificate_expiring, 0", "backup_failed, 0"})
+    @CsvSource({
+        "backup_overdue, 1",
+        "certificate_critical, 1",
+        "logins_broken, 1",
+        "certificate_expiring, 0",
+        "backup_failed, 0"
+    })
     void someWarningsFailTheCheck(String code, int exit) {
         try (FakeStore healthy = new FakeStore()
                 .answers(200, "{\"health\":\"ok\",\"warnings\":[\"" + code + ": the cure\"]}")

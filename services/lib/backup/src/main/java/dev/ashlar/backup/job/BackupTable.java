@@ -41,7 +41,8 @@ final class BackupTable {
                 table.addObjects(bucket.get());
             }
         } catch (IOException broken) {
-            System.out.println("warning: the bucket cannot be read, and may have further backups: " + broken.getMessage());
+            System.out.println(
+                    "warning: the bucket cannot be read, and may have further backups: " + broken.getMessage());
         } finally {
             bucket.ifPresent(Bucket::close);
         }
@@ -53,7 +54,9 @@ final class BackupTable {
             Row file = rows.get(object);
             rows.put(
                     object,
-                    file == null ? new Row("bucket", bucket.keysOf(object.name())) : new Row("claim,bucket", file.keys));
+                    file == null
+                            ? new Row("bucket", bucket.keysOf(object.name()))
+                            : new Row("claim,bucket", file.keys));
         }
     }
 

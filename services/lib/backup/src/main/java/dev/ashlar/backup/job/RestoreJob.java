@@ -75,7 +75,11 @@ final class RestoreJob {
     }
 
     static int keyspace(
-            Path path, Request.Selection only, Map<String, String> environment, Conversion.Program converter, JobReport report) {
+            Path path,
+            Request.Selection only,
+            Map<String, String> environment,
+            Conversion.Program converter,
+            JobReport report) {
         RestoreJob job = new RestoreJob(environment, report);
         return exitCode(() -> {
             try (ApiClient stores = job.settings.storesOfOneCluster();
@@ -159,8 +163,11 @@ final class RestoreJob {
         Restore.Result result = run(stores, chosen, conversion, request);
         end(
                 "restored " + (result.created() + result.etcdKeys()) + " keys of the keyspace " + only.target()
-                        + " from " + chosen.file() + ", " + Origins.of(chosen.contents().header(), Instant.now())
-                        + (only.prefix().isPresent() ? "; " + result.present() + " existed, and keep their values" : ""),
+                        + " from " + chosen.file() + ", "
+                        + Origins.of(chosen.contents().header(), Instant.now())
+                        + (only.prefix().isPresent()
+                                ? "; " + result.present() + " existed, and keep their values"
+                                : ""),
                 result);
     }
 

@@ -52,7 +52,14 @@ public final class Upload extends OutputStream {
     private long sentBytes;
     private volatile boolean ended;
 
-    Upload(S3Client s3, String bucket, String key, String address, PartSizes sizes, Retries retries, Map<String, String> metadata)
+    Upload(
+            S3Client s3,
+            String bucket,
+            String key,
+            String address,
+            PartSizes sizes,
+            Retries retries,
+            Map<String, String> metadata)
             throws IOException {
         this.s3 = s3;
         this.bucket = bucket;

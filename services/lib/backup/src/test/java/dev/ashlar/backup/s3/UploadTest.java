@@ -110,7 +110,8 @@ class UploadTest {
                     default -> null;
                 });
         PartSizes scaled = new PartSizes(sizes.firstBytes() >> 20, sizes.stepBytes() >> 20);
-        try (Upload upload = new Upload(s3, "bucket", "key", "address", scaled, new Retries(1, Duration.ofMillis(1)), Map.of())) {
+        try (Upload upload =
+                new Upload(s3, "bucket", "key", "address", scaled, new Retries(1, Duration.ofMillis(1)), Map.of())) {
             upload.write(content);
             upload.complete();
         }

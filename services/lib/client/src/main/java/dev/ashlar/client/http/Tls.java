@@ -84,7 +84,8 @@ public final class Tls {
     /** Whether the failure means that the server's certificate is from a CA that is not trusted. */
     static boolean untrusted(IOException failure) {
         String text = String.valueOf(failure.getMessage());
-        return failure instanceof SSLException && (text.contains("PKIX") || text.contains("certification path"))
+        return failure instanceof SSLException
+                && (text.contains("PKIX") || text.contains("certification path"))
                 && dateProblem(failure).isEmpty();
     }
 
@@ -96,7 +97,8 @@ public final class Tls {
                         + "); renew the server's certificate, or correct this machine's clock");
             }
             if (cause instanceof CertificateNotYetValidException) {
-                return Optional.of("its certificate is not valid yet (" + cause.getMessage() + "); check this machine's clock");
+                return Optional.of(
+                        "its certificate is not valid yet (" + cause.getMessage() + "); check this machine's clock");
             }
         }
         return Optional.empty();

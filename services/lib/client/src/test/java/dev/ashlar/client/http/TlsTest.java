@@ -31,18 +31,22 @@ class TlsTest {
     private Path directory;
 
     @ParameterizedTest
-    @CsvSource({"-3d, true, has expired", "+3d, true, is not valid yet", "-1d, false, is from a CA that is not trusted"})
+    @CsvSource({"-3d, true, has expired", "+3d, true, is not valid yet", "-1d, false, is from a CA that is not trusted"
+    })
     void onlyAnUnknownCaIsBlamed(String start, boolean knowsCa, String reason) throws Exception {
         keytool("-genkeypair -keyalg EC -alias ca -dname CN=ca -ext bc:c -startdate -9d");
         keytool("-exportcert -alias ca -rfc -file ca.crt");
         keytool("-genkeypair -keyalg EC -alias server -dname CN=localhost -signer ca -validity 2 -startdate " + start);
-        Optional<SSLContext> trust = Optional.of(Tls.trusting(directory.resolve("ca.crt").toString())).filter(ca -> knowsCa);
+        Optional<SSLContext> trust = Optional.of(
+                        Tls.trusting(directory.resolve("ca.crt").toString()))
+                .filter(ca -> knowsCa);
         HttpsServer server = serve();
         try {
             URI address = URI.create("https://localhost:" + server.getAddress().getPort());
 
-            IOException failure = catchThrowableOfType(IOException.class,
-                    () -> Tls.client(trust).build().send(HttpRequest.newBuilder(address).build(), BodyHandlers.discarding()));
+            IOException failure = catchThrowableOfType(IOException.class, () -> Tls.client(trust)
+                    .build()
+                    .send(HttpRequest.newBuilder(address).build(), BodyHandlers.discarding()));
 
             assertThat(Tls.reason(failure).orElseThrow()).contains("its certificate " + reason);
             assertThat(Tls.untrusted(failure)).isEqualTo(!knowsCa);
@@ -52,9 +56,13 @@ class TlsTest {
     }
 
     private void keytool(String arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
         command.addAll(List.of((arguments + " -keystore keys -storepass " + new String(PASSWORD)).split(" ", -1)));
-        Process keytool = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
+        Process keytool = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
         String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(keytool.waitFor()).as(output).isZero();
     }

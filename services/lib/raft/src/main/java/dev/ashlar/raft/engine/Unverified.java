@@ -35,7 +35,8 @@ final class Unverified {
     }
 
     /** The state of the replica that the rule reads. */
-    record Own(RaftEndpoint endpoint, RaftRole role, int term, BaseLogEntry last, Collection<RaftEndpoint> otherVoters) {}
+    record Own(
+            RaftEndpoint endpoint, RaftRole role, int term, BaseLogEntry last, Collection<RaftEndpoint> otherVoters) {}
 
     private final Engine engine;
     private final Supplier<Own> own;

@@ -68,7 +68,8 @@ record Pem(byte[] certificate, byte[] key, byte[] authority) {
         try {
             return CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(file)).stream()
                     .map(X509Certificate.class::cast)
-                    .map(each -> new Validity(each.getNotBefore().toInstant(), each.getNotAfter().toInstant()));
+                    .map(each -> new Validity(
+                            each.getNotBefore().toInstant(), each.getNotAfter().toInstant()));
         } catch (GeneralSecurityException unreadable) {
             return Stream.empty();
         }

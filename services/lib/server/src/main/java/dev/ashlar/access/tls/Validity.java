@@ -31,6 +31,7 @@ record Validity(Instant from, Instant until) {
 
     private boolean endsWithin(Duration limit, int partOfLifetime, Instant now) {
         Duration left = Duration.between(now, until);
-        return left.compareTo(limit) <= 0 && left.compareTo(Duration.between(from, until).dividedBy(partOfLifetime)) <= 0;
+        return left.compareTo(limit) <= 0
+                && left.compareTo(Duration.between(from, until).dividedBy(partOfLifetime)) <= 0;
     }
 }

@@ -134,7 +134,9 @@ public final class KvFrames {
 
     /** Joins frames, each with its length in front. */
     public static byte[] join(List<byte[]> frames) {
-        int bytes = frames.stream().mapToInt(frame -> ByteWriter.blockBytes(frame.length)).sum();
+        int bytes = frames.stream()
+                .mapToInt(frame -> ByteWriter.blockBytes(frame.length))
+                .sum();
         ByteWriter out = new ByteWriter(bytes);
         frames.forEach(out::block);
         return out.toBytes();

@@ -404,7 +404,10 @@ public final class History {
             for (long i = 0; i < row.count() && !events.bad(); i++) {
                 skipEvent(events, collect);
             }
-            if (events.bad() || row.first() > passed + 1 || last <= passed || keys.stream().anyMatch(wanted)) {
+            if (events.bad()
+                    || row.first() > passed + 1
+                    || last <= passed
+                    || keys.stream().anyMatch(wanted)) {
                 break;
             }
             if (last >= to) {

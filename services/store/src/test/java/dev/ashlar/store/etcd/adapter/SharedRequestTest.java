@@ -35,7 +35,8 @@ class SharedRequestTest {
     }
 
     private <T> T onLoop(Supplier<T> task) {
-        return CompletableFuture.supplyAsync(task, run -> loop.runOnContext(now -> run.run())).join();
+        return CompletableFuture.supplyAsync(task, run -> loop.runOnContext(now -> run.run()))
+                .join();
     }
 
     @Test

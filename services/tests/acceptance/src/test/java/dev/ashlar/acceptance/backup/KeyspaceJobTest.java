@@ -32,10 +32,12 @@ class KeyspaceJobTest {
             assertThat(job(target, "backup")).isZero();
             apis.put("/v1/kv/neighbour", "later");
             apis.put(TEAM + "/kv/a=b/2", "new");
-            Stream.of("a=b/1", "other").forEach(key -> http.send("DELETE", TEAM + "/kv/" + key, "").is(204));
+            Stream.of("a=b/1", "other")
+                    .forEach(key -> http.send("DELETE", TEAM + "/kv/" + key, "").is(204));
 
             assertThat(job(target, "restore", "--keyspace=team-a")).as("in use").isEqualTo(3);
-            assertThat(job(target, "restore", "--keyspace=team-a", "--prefix=a=b/")).isZero();
+            assertThat(job(target, "restore", "--keyspace=team-a", "--prefix=a=b/"))
+                    .isZero();
 
             http.send("GET", TEAM + "/kv/a=b/1", "").is(200);
             http.send("GET", TEAM + "/kv/other", "").is(404);

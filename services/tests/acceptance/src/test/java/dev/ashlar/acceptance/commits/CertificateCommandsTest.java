@@ -98,6 +98,7 @@ class CertificateCommandsTest {
     private void assertVerified(String options) throws Exception {
         assertThat(store.ok("cd " + SECRET + " && openssl verify -CAfile ca.crt " + options + " tls.crt"))
                 .contains("OK");
-        store.ok("cd " + SECRET + " && cmp <(openssl x509 -pubkey -noout -in tls.crt) <(openssl pkey -pubout -in tls.key)");
+        store.ok("cd " + SECRET
+                + " && cmp <(openssl x509 -pubkey -noout -in tls.crt) <(openssl pkey -pubout -in tls.key)");
     }
 }

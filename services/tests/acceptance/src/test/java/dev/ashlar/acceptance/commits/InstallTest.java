@@ -155,7 +155,8 @@ class InstallTest {
         assertThat(user.file("../patch.yaml"))
                 .content()
                 .contains("function ofCluster()")
-                .endsWith("    end\n    -- The StatefulSets of other applications:\n    " + others.replace('|', '\n') + "\n");
+                .endsWith("    end\n    -- The StatefulSets of other applications:\n    " + others.replace('|', '\n')
+                        + "\n");
     }
 
     @Test

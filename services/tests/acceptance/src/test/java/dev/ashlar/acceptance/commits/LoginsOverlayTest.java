@@ -28,7 +28,8 @@ class LoginsOverlayTest {
     @BeforeEach
     void install() throws Exception {
         user = Installation.create(directory);
-        user.given("gitops/production/make-overlay kv r.example --trial --s3 && git add -A && git commit -q -m Install");
+        user.given(
+                "gitops/production/make-overlay kv r.example --trial --s3 && git add -A && git commit -q -m Install");
     }
 
     @Test

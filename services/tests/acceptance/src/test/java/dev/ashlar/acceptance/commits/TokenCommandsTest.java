@@ -49,7 +49,8 @@ class TokenCommandsTest {
         assertThat(tokens()).containsAllEntriesOf(first).hasSize(5);
         assertThat(printed).contains("admin keeps its token");
         assertThat(hashOf("shop")).isEqualTo(sha256(tokenIn(printed, "shop")));
-        assertThat(read("cluster/ashlar-auth/backup-token") + read("cluster/ashlar-auth/peer-token")).isEqualTo(ofJobs);
+        assertThat(read("cluster/ashlar-auth/backup-token") + read("cluster/ashlar-auth/peer-token"))
+                .isEqualTo(ofJobs);
         ok("make-tokens --remove secret shop | sh");
         assertThat(tokens().get("odd").findValue("prefix").asText()).isEqualTo("a\"{\\:ü ");
     }
@@ -105,7 +106,8 @@ class TokenCommandsTest {
     @Test
     void removalWorksInAFileThatWasReformatted() throws Exception {
         String pretty = JSON.readTree(read("secret/tokens.json")).toPrettyString();
-        Files.writeString(directory.resolve("cluster/ashlar-auth/tokens.json"), "\uFEFF" + pretty.replace("\n", "\r\n"));
+        Files.writeString(
+                directory.resolve("cluster/ashlar-auth/tokens.json"), "\uFEFF" + pretty.replace("\n", "\r\n"));
 
         ok("make-tokens --remove secret alice | sh");
 
@@ -207,14 +209,16 @@ class TokenCommandsTest {
         }
         assertThat(read("secret/tokens.json")).isEqualTo(before);
 
-        Files.writeString(directory.resolve("cluster/ashlar-auth/tokens.json"), before.substring(0, before.length() / 2));
+        Files.writeString(
+                directory.resolve("cluster/ashlar-auth/tokens.json"), before.substring(0, before.length() / 2));
         assertThat(run("make-tokens secret new:read").text()).contains("is not of the form");
     }
 
     /** The tokens of the cluster by name. */
     private Map<String, JsonNode> tokens() throws Exception {
         Map<String, JsonNode> tokens = new LinkedHashMap<>();
-        for (JsonNode token : JSON.readTree(read("cluster/ashlar-auth/tokens.json")).get("tokens")) {
+        for (JsonNode token :
+                JSON.readTree(read("cluster/ashlar-auth/tokens.json")).get("tokens")) {
             assertThat(tokens.put(token.get("name").asText(), token)).isNull();
         }
         return tokens;

@@ -528,7 +528,8 @@ class ChartTest {
     private List<String> template(String... values) throws Exception {
         List<String> command = new ArrayList<>(
                 List.of(HELM, "template", "ashlar", chart.toString(), "-n", "ashlar", "--kube-version=1.32.0"));
-        for (String text : Stream.concat(Stream.of(baseValues), Stream.of(values)).toList()) {
+        for (String text :
+                Stream.concat(Stream.of(baseValues), Stream.of(values)).toList()) {
             command.add("--values=" + Files.writeString(Files.createTempFile(directory, "values", ".yaml"), text));
         }
         return command;

@@ -32,13 +32,15 @@ class AuditGuideTest {
         "default, echo 7,                      Revision 7 has no line.*",
         "team-a,  echo not found >&2; false,   not found"
     })
-    void onlyTheLineOfTheCurrentRevisionNamesAnAuthor(String keyspace, String get, String expected, @TempDir Path folder) throws Exception {
+    void onlyTheLineOfTheCurrentRevisionNamesAnAuthor(
+            String keyspace, String get, String expected, @TempDir Path folder) throws Exception {
         Files.writeString(folder.resolve("stores.log"), LOG);
         String search = Files.readString(ROOT.resolve("docs/operations/audit.md"))
                 .replaceFirst("(?s).*?```sh\n(.*?)```.*", "$1")
                 .replace("keyspace=team-a", "keyspace=" + keyspace);
 
-        String said = Programs.run(folder, Map.of(), "bash", "-c", "ashlar() { " + get + "; }\n" + search).text();
+        String said = Programs.run(folder, Map.of(), "bash", "-c", "ashlar() { " + get + "; }\n" + search)
+                .text();
 
         assertThat(said.strip()).matches(expected);
     }
