@@ -126,7 +126,12 @@ restore_keyspace() {
     recover_for_restore
     withdraw_recovery # the file stays in the claim
     commit_edits 'End the recovery' '' 'recover done' || true
-    again=$(printed restore "${chosen_path##*/}" "${keyspace_options[@]}")
+    [ "$asked_time" != latest ] || prefer_newer_backup
+    if [ "$chosen_path" = /backup ]; then
+      again=$(printed restore "${keyspace_options[@]}")
+    else
+      again=$(printed restore "${chosen_path##*/}" "${keyspace_options[@]}")
+    fi
   fi
   state="the Job may continue in the cluster, and changes only the keyspace $asked_keyspace"
   run_restore_job "keyspace-$(cksum <<< "$asked_keyspace" | cut -d ' ' -f 1)" "$chosen_path" "${keyspace_options[@]}" ||

@@ -186,6 +186,7 @@ is_serving() {
   read_health
   trouble=$cluster_trouble
   [[ $health_cause != restoring || -z ${accepts_closed_keys:-} ]] || { say "warning: $trouble"; return 0; }
+  [ "$health_cause" != certificate ] || { say "warning: $trouble"; return 0; } # the cluster serves until it expires
   [ -z "$trouble" ]
 }
 

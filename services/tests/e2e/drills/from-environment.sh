@@ -36,7 +36,7 @@ load_clean environment
 back_up_now backup-old
 kn delete job backup-old > /dev/null
 before="$(claim_uids) $(cluster_id)"
-BASE_REF='' make_overlay --copy-base --no-s3 --no-tls # an earlier drill may have published a base
+BASE_REF='' make_overlay --copy-base --no-s3 --no-tls --shared-nodes # an earlier drill may have published a base
 prepare_automatic
 push "Add the overlay"
 

@@ -93,9 +93,11 @@ public record RestoreRecord(String mark, boolean isClosed, boolean hasRestoreId)
             throws InterruptedException {
         try {
             String before = request.resumes() && !request.isJob() ? read(stores) : "";
-            if (request.isJob()
-                    || !before.isEmpty()
-                    || (hasWrittenKv && backup.restoreMark().isPresent())) {
+            // The mark lets the cluster rotate the backups of its source, which have more than one keyspace.
+            boolean isRecorded = request.only().isPresent()
+                    ? begunWith(before).isPresent()
+                    : !before.isEmpty() || (hasWrittenKv && backup.restoreMark().isPresent());
+            if (request.isJob() || isRecorded) {
                 // The operator's copy of the Job's file may have another name.
                 write(stores, done(begunWith(before).orElse(request.fileName()), backup, result));
             }

@@ -56,6 +56,26 @@ class KeyspaceJobTest {
         }
     }
 
+    /** A cluster rotates the backups of the cluster whose file its mark names. */
+    @Test
+    void theKeyspaceDefaultAloneIsNoRestoreOfTheCluster() {
+        try (CheckpointCluster target = CheckpointCluster.waiting("default-job", new ClusterSize(1, 1, 1))) {
+            target.apis().http().send("DELETE", "/v1/seed", "").is(200);
+            BothApis lost = target.awaitKeyTables().apis();
+            lost.put("/v1/kv/ashlar/restored", "done earlier.backup, 1 keys");
+            lost.put("/v1/kv/a", "old");
+            assertThat(job(target, "backup")).isZero();
+            target.replaceDisks();
+            target.apis().http().send("DELETE", "/v1/seed", "").is(200);
+            Http http = target.awaitKeyTables().apis().http();
+
+            assertThat(job(target, "restore", "--keyspace=default")).isZero();
+
+            assertThat(http.send("GET", "/v1/kv/a", "").body()).isEqualTo("old");
+            assertThat(http.send("GET", "/v1/kv/ashlar/restored", "").body()).doesNotContain("done ashlar-");
+        }
+    }
+
     private int job(CheckpointCluster target, String command, String... options) {
         return JobCommand.run(
                 Stream.concat(Stream.of(command, claim.toString()), Stream.of(options))
