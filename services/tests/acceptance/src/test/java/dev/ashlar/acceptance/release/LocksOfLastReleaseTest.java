@@ -2,6 +2,7 @@ package dev.ashlar.acceptance.release;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,7 @@ class LocksOfLastReleaseTest {
         String url = SHARED.cluster().stores().getFirst().ports().url();
         Http http = new Http(url, "");
         Contest contest = new Contest(SHARED.cluster(), root, "job");
-        Contest.Contender old = contest.program(
+        Function<String, Contest.Contender> oldClient = owner -> contest.program(
                 directory,
                 List.of(
                         Programs.java().toString(),
@@ -43,9 +44,10 @@ class LocksOfLastReleaseTest {
                         "--keyspace=" + keyspace,
                         "lock",
                         "job",
-                        "--owner=old",
+                        "--owner=" + owner,
                         "--wait=2m",
                         "--"));
+        Contest.Contender old = oldClient.apply("old");
 
         try (AutoCloseable _ = old.acquire()) {
             Http.Response refused = http.send("POST", root + "/locks/job", "{\"owner\":\"new\",\"wait\":\"1s\"}");
@@ -58,6 +60,8 @@ class LocksOfLastReleaseTest {
             assertThat(refused.exit()).as(refused.output()).isNotZero();
             assertThat(refused.output()).contains("new").doesNotContain("both ran");
         }
-        contest.checkCounter(List.of(old, contest.http("a"), old, contest.http("b")), 2, () -> true);
+        // The last release lets two runs with the same owner share the lock.
+        contest.checkCounter(
+                List.of(old, contest.http("a"), oldClient.apply("second"), contest.http("b")), 2, () -> true);
     }
 }
