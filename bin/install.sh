@@ -306,7 +306,7 @@ has_server_secrets() {
   done
 }
 
-# A backup of a new cluster would become the newest one, and the next restore would take it for the data.
+# A cluster that has backups was installed before, so its keys are left alone.
 check_service() {
   local value forward_failure=''
   value="written by rollout install at $(date -u +%Y-%m-%dT%H:%M:%SZ)"
@@ -322,7 +322,7 @@ check_service() {
     if uses s3 && ! grep -qE '[ ,]bucket ' <<< "$backups"; then
       install_failed "no backup has reached the bucket. Once the credentials may write there, run $(printed backup)"
     fi
-    say "backups exist, so no key was written and no backup made. If this cluster lacks their data: $(printed restore latest)"
+    say "backups exist, so no key was written and no backup made"
     warn_of_missing_backup
     return
   fi
@@ -331,7 +331,6 @@ check_service() {
   [ "$(< "$scratch/response")" = "$value" ] || install_failed "the key $install_key does not have the value that was just written"
   say "wrote and read the key $install_key, which expires in an hour"
   make_backup
-  ! uses archiver || say "the archive was not searched. If it has the data of a lost cluster: $(printed restore latest)"
 }
 
 # The token goes into a file, since other users can read a command's arguments.

@@ -15,11 +15,7 @@ restore_cluster() { # [FILE | TIME | latest] [OPTION...]
   read_restore_arguments "$@"
   again=$(printed restore "$@")
   [ "${*: -2}" != '--prefix ' ] || again+=" ''" # `printed` drops empty last words
-  need_jobs
-  refuse_template
-  can_look || die "cannot read the Application $(application); nothing was changed. Check KUBECONFIG. If the Kubernetes cluster is lost, see docs/operations/restore.md"
-  begin "${recovery_files[@]}"
-  wait_for is_followed # also the evidence that kubectl reaches the cluster of this overlay
+  begin_replacement
   [ -z "$asked_keyspace" ] || { restore_keyspace; return; }
 
   if [ "$mode" = recovery ]; then
@@ -37,6 +33,14 @@ restore_cluster() { # [FILE | TIME | latest] [OPTION...]
     replace_claims
   fi
   end_restore
+}
+
+begin_replacement() {
+  need_jobs
+  refuse_template
+  can_look || die "cannot read the Application $(application); nothing was changed. Check KUBECONFIG. If the Kubernetes cluster is lost, see docs/operations/restore.md"
+  begin "${recovery_files[@]}"
+  wait_for is_followed # also the evidence that kubectl reaches the cluster of this overlay
 }
 
 read_restore_arguments() {
@@ -89,7 +93,7 @@ is_same_request() {
 
 has_recent_parameters() { [ -n "$(git log -1 --since='1 hour ago' --format=%h -- "$parameters_file")" ]; }
 
-forget_restore() { set_parameter restoreRequest ''; set_parameter restoreDone ''; }
+forget_restore() { set_parameter restoreRequest ''; set_parameter restoreDone ''; set_parameter wipe ''; }
 
 # A restore that somebody has forgotten to end must not pass for the one that is wanted now.
 refuse_other_restore() { # TIME at which its Job completed
@@ -143,14 +147,22 @@ No key was overwritten, and no other keyspace changed. The missing keys of a key
 # Before the stop
 
 check_restore() {
-  [[ -n $is_confirmed ]] || has_terminal ||
-    die "a restore deletes the cluster's data, and there is no terminal to ask; nothing was changed. To confirm it: $again --yes"
-  ! uses partition || refuse_partial_release
   # A cluster that has served on must not return to a file that somebody chose long ago, unless a person sees its age.
   if [[ -n $is_confirmed && $mode != stopped && ${restore_request:-latest} == latest* ]] &&
     [[ -n $(parameter restoreFrom)$(parameter recoverAt) ]] && ! has_recent_parameters; then
     die "$parameters_file has named a backup or a time for over an hour; nothing was changed. Give it as the argument, or withdraw it: $(printed switch "$mode")"
   fi
+  check_replacement restore
+  # The Jobs of an interrupted run would count against the quota.
+  delete_job rollout-verify
+  if uses recover && [ "$(job_state "$(recovery_job)")" = Running ]; then await_job "$(recovery_job)" recover || true; fi
+  refuse_tight_quota 'The cluster was not changed'
+}
+
+check_replacement() { # restore|wipe
+  [[ -n $is_confirmed ]] || has_terminal ||
+    die "a $1 deletes the cluster's data, and there is no terminal to ask; nothing was changed. To confirm it: $again --yes"
+  ! uses partition || refuse_partial_release
   if ! uses '(partition|rolling)' && [ -z "$force" ] && is_rejected; then
     die "the last revision was rejected, so no store would start; nothing was changed. Revert its commit. If you have done that since the stop, set FORCE=1"
   fi
@@ -165,10 +177,6 @@ check_restore() {
   [ -z "$sync_failure" ] || say "warning: ${sync_failure#; }"
   refuse_terminating_claim
   await_running_backups
-  # The Jobs of an interrupted run would count against the quota.
-  delete_job rollout-verify
-  if uses recover && [ "$(job_state "$(recovery_job)")" = Running ]; then await_job "$(recovery_job)" recover || true; fi
-  refuse_tight_quota 'The cluster was not changed'
 }
 
 # Sets `verified_file` and `verified_line`.
@@ -269,6 +277,7 @@ pin_backup() {
   withdraw_recovery
   set_parameter restoreFrom "$verified_file"
   set_parameter restoreDone ''
+  set_parameter wipe ''
   [[ -z $restore_request && -n $(parameter restoreRequest) ]] || set_parameter restoreRequest "${restore_request:-newest}"
   commit_edits 'Pin the verified backup' "$verified_line" 'restore pinned' || true
 }
@@ -277,7 +286,7 @@ make_last_backup() {
   local file
   state='the cluster still runs with its data'
   say 'making a last backup'
-  run_backup --before-restore || die "the last backup has failed, and $state. It needs a quorum, and room in the claim. To restore without it:
+  run_backup --before-restore || die "the last backup has failed, and $state. It needs a quorum, and room in the claim. To continue without it:
   $again --no-last-backup"
   file=$(job_reported file)
   [ -z "$file" ] || say "to return to the present data later: $(printed restore "${file##*/}")"
@@ -285,25 +294,33 @@ make_last_backup() {
 
 # After the stop
 
-replace_claims() {
-  local was=$mode
+stop_cluster() {
   await_running_backups
   commit_switch stopped
   state='the cluster is stopping, and this run has deleted no claim'
   await_mode
+}
+
+replace_claims() {
+  local was=$mode
+  stop_cluster
   # A nightly backup may have rotated the file away since its verification. From now on, none can start.
   [ "$was" = stopped ] || run_restore_job verify "$verified_file" --verify ||
     die "the backup is no longer usable. The cluster is stopped, and has its data. To start it: $(printed switch "$(usual_mode)")"
   follow_unrelated_push || true
   begin "${recovery_files[@]}" # nobody else has continued this restore
   [ "$(parameter restoreFrom)" = "$verified_file" ] || die "a later commit has pinned another backup, so no claim was deleted. To continue: $again"
+  delete_claims
+  commit_switch recovery
+}
+
+delete_claims() {
   state='the cluster is stopped, and its claims are being deleted'
   # shellcheck disable=SC2086 # the names have no spaces
   [ -z "$doomed_claims" ] || kube_delete pvc $doomed_claims ||
     die "$state, but some remain. Delete any pod that still mounts one, then: $again"
   doomed_claims=$(data_claims) || die "$state, but they cannot be listed. To continue: $again"
   [ -z "$doomed_claims" ] || die "the cluster is stopped, and has the further claims $doomed_claims. To continue: $again"
-  commit_switch recovery
 }
 
 end_restore() {

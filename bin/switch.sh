@@ -93,6 +93,8 @@ If they have no keys: $anyway"
 To give it up, as after the Job has refused a cluster with keys: $anyway"
       ;;
     stopped:*)
+      [[ -z $(parameter wipe) ]] || has_all_claims ||
+        die "a wipe has begun to delete the claims; nothing was changed. Run $(printed wipe) again, or $(printed restore)"
       [[ -z $(parameter restoreUnfinished) && -z $(parameter restoreFrom) ]] || has_all_claims ||
         die "a restore has begun to replace the claims, so the cluster would start without its data; nothing was changed. To restore it:
   $(printed restore)
@@ -160,17 +162,19 @@ is_restoring() { is_followed && has_restore_job; }
 
 # Whether both StatefulSets are those of the overlay, and have all their pods.
 has_servers() {
-  local service wanted stated ready updated awaits strategy expected=''
-  local own='.metadata.annotations.ashlar\.dev'
+  local service wanted stated ready updated strategy expected=''
   is_followed || return 1
+  trouble="waiting for Argo CD to remove the Job restore$sync_failure"
+  uses restore || [ -z "$(kube -n "$namespace" get jobs --field-selector metadata.name=restore -o name)" ] || return 1
   for service in coordinator store; do
     wanted=$(entry_value replicas count)
-    IFS='|' read -r stated ready updated awaits strategy < <(kube -n "$namespace" get statefulset $service -o \
-      "jsonpath={.spec.replicas}|{.status.readyReplicas}|{.status.updatedReplicas}|{$own/await-restore}|{$own/rollout}")
-    [ $service != store ] || expected=$(! uses restore || echo true)$(! is_automatic || echo automatic)
+    IFS='|' read -r stated ready updated strategy < <(kube -n "$namespace" get statefulset $service -o \
+      'jsonpath={.spec.replicas}|{.status.readyReplicas}|{.status.updatedReplicas}|{.metadata.annotations.ashlar\.dev/rollout}')
+    [ $service != store ] || expected=$(! is_automatic || echo automatic)
     trouble="waiting for Argo CD to apply the StatefulSet $service$sync_failure"
-    [ "$stated $awaits$strategy" = "$wanted $expected" ] || return 1
+    [ "$stated $strategy" = "$wanted $expected" ] || return 1
     [ "${ready:-0}" != "$wanted" ] || continue
+    ! awaits_operator || return 1
     ! is_automatic || rollout_complete || [ -z "$given_up" ] || return 1
     trouble=$(unsettled_pods) || true
     trouble=${trouble:-$(newest_warning statefulset $service)}
@@ -179,6 +183,21 @@ has_servers() {
   done
   trouble="${updated:-0} of $wanted stores are updated"
   if is_automatic; then rollout_complete; else [ "${updated:-0}" -ge $((wanted - partition)) ]; fi && is_serving
+}
+
+# The coordinators of a cluster with empty disks are not ready, and report why the Job init has failed.
+awaits_operator() {
+  read_health
+  trouble=${cluster_trouble%.}
+  case $health_cause in
+    data-lost) given_up="To see the backups: $(printed backups)" ;;
+    init-failing)
+      # The report may be older than a correction, until the Job has run again.
+      [ $((SECONDS - ${init_failed_at:=$SECONDS})) -lt 120 ] || given_up="Its last line: $(job_log init init | tail -n 1)
+To change the bucket's Secret, first: kubectl -n $namespace delete secret ashlar-s3. To continue: $again"
+      ;;
+    *) return 1 ;;
+  esac
 }
 
 # Pods are also ready while the keys are closed. One team's closed keyspace must not fail an ordinary switch.

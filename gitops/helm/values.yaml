@@ -161,6 +161,10 @@ backup:
   podAnnotations: {}
   podLabels: {}
 
+# Empty disks serve nothing while there are backups. To start empty instead of restoring, give the ID that the log of the
+# Job init names. It deletes nothing, and has no effect on a cluster that has data.
+wipe:
+
 restore:
   # A Job that fills an empty cluster from the newest backup. Needs backup.enabled. Set it back when the Job is done.
   # Together with `stopped`, the Job is named verify-backup, and only verifies that backup.

@@ -133,6 +133,42 @@ spec:
     {{- if include "ashlar.s3" . }}
     - ports: [{protocol: TCP}]
     {{- end }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: init
+  namespace: {{ quote .Release.Namespace }}
+rules:
+  - {apiGroups: [batch], resources: [cronjobs], resourceNames: [backup], verbs: [get]}
+  - {apiGroups: [batch], resources: [jobs], resourceNames: [init], verbs: [get, create, patch]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: init
+  namespace: {{ quote .Release.Namespace }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: init}
+subjects:
+  - {kind: ServiceAccount, name: coordinator, namespace: {{ quote .Release.Namespace }}}
+{{- if not (.Values.rollout).automatic }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: init
+  namespace: {{ quote .Release.Namespace }}
+spec:
+  podSelector:
+    matchLabels: {{ include "ashlar.selector" "coordinator" }}
+  policyTypes: [Egress]
+  egress:
+    - ports:
+        - {port: 443, protocol: TCP}
+        - {port: {{ .Values.apiServerPort | default 6443 | int }}, protocol: TCP}
+        - {port: 8443, protocol: TCP}
+        - {port: 16443, protocol: TCP}
+{{- end }}
 {{- if not .Values.stopped }}
 ---
 apiVersion: batch/v1
@@ -142,6 +178,10 @@ metadata:
   namespace: {{ quote .Release.Namespace }}
   annotations:
     argocd.argoproj.io/ignore-healthcheck: "true"
+    {{- if not (.Values.restore).enabled }}
+    ashlar.dev/init: wanted
+    {{- end }}
+    ashlar.dev/wipe: {{ .Values.wipe | default "" | quote }}
 spec:
   schedule: {{ .Values.backup.schedule | default "30 2 * * *" | quote }}
   concurrencyPolicy: Forbid

@@ -27,8 +27,7 @@
 {{- $_ := set $env "ASHLAR_EXPECT" ($values.replicas | default 3) }}
 {{- $_ := set $env "ASHLAR_EXPECT_STORES" (min 3 ($.Values.store.replicas | default 3)) }}
 {{- $_ := set $env "ASHLAR_STOP_TIMEOUT_MS" "540000" }}
-{{- /* With automatic rollouts the coordinators read an annotation instead, whose removal restarts no pod. */}}
-{{- if and ($.Values.restore).enabled (not $automatic) }}
+{{- if ($.Values.backup).enabled }}
 {{- $_ := set $env "ASHLAR_AWAIT_RESTORE" "true" }}
 {{- end }}
 {{- if $automatic }}
@@ -94,9 +93,6 @@ metadata:
   {{- if and $store $automatic }}
   annotations:
     ashlar.dev/rollout: automatic
-    {{- if ($.Values.restore).enabled }}
-    ashlar.dev/await-restore: "true"
-    {{- end }}
     {{- with $.Values.rollout.diskSize }}
     ashlar.dev/disk-size: {{ include "ashlar.text" . | quote }}
     {{- end }}
@@ -120,7 +116,7 @@ spec:
       {{- include "ashlar.podMetadata" (list $ $values $labels) | nindent 6 }}
     spec:
       serviceAccountName: {{ $name }}
-      automountServiceAccountToken: {{ or $store $automatic $logins.enabled | default false }}
+      automountServiceAccountToken: {{ or $store $automatic $logins.enabled ($.Values.backup).enabled | default false }}
       {{- if and $store $automatic $.Values.stopped }}
       schedulingGates: [{name: ashlar.dev/stopped}]
       {{- end }}

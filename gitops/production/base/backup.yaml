@@ -25,6 +25,9 @@ metadata:
   annotations:
     # a night without a backup is told by the alert AshlarBackupOld, and is no reason to call the stores degraded
     argocd.argoproj.io/ignore-healthcheck: "true"
+    # coordinators with empty disks make the Job init from this template; it lets them start if there is no backup
+    ashlar.dev/init: wanted
+    ashlar.dev/wipe: '' # the parameter wipe
 spec:
   schedule: 30 2 * * *
   concurrencyPolicy: Forbid
@@ -80,6 +83,22 @@ spec:
               persistentVolumeClaim: {claimName: backup}
             - name: tmp
               emptyDir: {sizeLimit: 32Mi}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: init
+rules:
+  - {apiGroups: [batch], resources: [cronjobs], resourceNames: [backup], verbs: [get]}
+  - {apiGroups: [batch], resources: [jobs], resourceNames: [init], verbs: [get, create, patch]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: init
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: init}
+subjects:
+  - {kind: ServiceAccount, name: coordinator}
 ---
 # Nobody reaches the Job; it reaches DNS and the stores.
 apiVersion: networking.k8s.io/v1

@@ -15,3 +15,5 @@ spec:
               valueFrom:
                 fieldRef: {fieldPath: "metadata.labels['controller-revision-hash']"}
             - {name: ASHLAR_AUTOMATIC_ROLLOUT, value: 'true'}
+            # Empty disks serve nothing until the Job init or restore has run. A formed cluster ignores it.
+            - {name: ASHLAR_AWAIT_RESTORE, value: 'true'}

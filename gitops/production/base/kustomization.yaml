@@ -24,6 +24,7 @@ configMapGenerator:
       - recoverExclude=
       - recoverTimeline=
       - restoreFrom=/backup
+      - wipe=
     options:
       annotations: {config.kubernetes.io/local-config: 'true'}
 # The order of the patches decides the order of the variables, and another order would restart all pods.

@@ -29,3 +29,7 @@ replacements:
     targets:
       - select: {kind: Job, name: restore}
         fieldPaths: ['spec.template.spec.containers.[name=restore].args.1']
+  - source: {kind: ConfigMap, name: parameters, fieldPath: data.wipe}
+    targets:
+      - select: {kind: CronJob, name: backup}
+        fieldPaths: ['metadata.annotations.[ashlar.dev/wipe]']

@@ -5,7 +5,6 @@ kind: Component
 patches:
   - target: {name: restore, annotationSelector: ashlar.dev/omit=unused}
     patch: '[{"op": "remove", "path": "/metadata/annotations/ashlar.dev~1omit"}]'
-  # A new cluster forms no shard until the Job has seeded it, and serves no key until the restore has ended.
-  # The annotation is not on the pods, so its removal restarts none.
-  - target: {kind: StatefulSet, name: store}
-    patch: '{kind: Any, metadata: {name: any, annotations: {ashlar.dev/await-restore: "true"}}}'
+  # Without the Job init, a new cluster waits for this one, and serves no key until the restore has ended.
+  - target: {kind: CronJob, name: backup}
+    patch: '[{"op": "remove", "path": "/metadata/annotations/ashlar.dev~1init"}]'

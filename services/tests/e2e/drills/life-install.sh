@@ -94,10 +94,9 @@ put "$(service_url)" life/installed kept
 rollout backup
 before=$(listed_backups)
 remove_cluster
-as_operator "$install"
-has_said 'backups exist'
-[ "$(status_of ashlar/install-check) $(listed_backups)" = "404 $before" ] || die "the empty cluster has got a key or a backup"
-seen "a new cluster accepts the saved token and CA, and adds no backup to the old ones"
+is_refused "$install" 'there are backups'
+[ "$(status_of ashlar/install-check) $(listed_backups)" = "503 $before" ] || die "the empty cluster has got a key or a backup"
+seen "a new cluster accepts the saved token and CA, and waits for the old data"
 
 # The same, stopped, and without Ashlar's repository
 remove_cluster

@@ -28,8 +28,9 @@ eventually 120 "the archive passes the mistake" archived_beyond $(($(date +%s) +
 
 kn delete pvc --all --wait=false > /dev/null
 kn delete pods -l app.kubernetes.io/part-of=ashlar --grace-period=1 > /dev/null
-is_empty() { [ "$(status_of life/after-mistake)" = 404 ]; }
-eventually 300 "an empty cluster has formed" is_empty
+waits_for_decision
+rollout wipe --yes
+[ "$(status_of life/after-mistake)" = 404 ] || die "the wiped cluster has an old key"
 put "$(service_url)" life/empty-cluster serves
 eventually 180 "the empty cluster has a timeline of its own" archived_beyond "$(date +%s)"
 ! refused=$(rollout recover latest) || die "latest was not refused with two timelines: $refused"

@@ -89,3 +89,41 @@ obstacles_down() {
   push 'Remove the Ingress'
   becomes_healthy
 }
+
+# What the drills of lost data share
+
+# Each call takes a lock of its own, since a restore or a wipe must raise the tokens of all locks.
+fencing_token() { http POST "$(service_url)/v1/locks/$1" '{"owner":"drill"}' | grep -o '"fencing_token":[0-9]*' | cut -d : -f 2 | not_empty token; } # LOCK
+
+lose_data_claims() {
+  local claims
+  mapfile -t claims < <(kn get pvc -o name | grep -E '/data-(store|coordinator)-[0-9]+$')
+  kn delete "${claims[@]}" --wait=false > /dev/null
+  kn delete pods -l 'app.kubernetes.io/name in (store, coordinator)' --grace-period=1 > /dev/null
+}
+
+# Only the Secrets return, as from a vault.
+lose_namespace() {
+  local secret
+  for secret in $(kn get secrets -o name | grep /ashlar-); do
+    # shellcheck disable=SC2016 # the variables are those of the template
+    kn get "$secret" -o 'go-template={apiVersion: v1, kind: Secret, metadata: {name: {{.metadata.name}}}, data: { {{range $k, $v := .data}}"{{$k}}": "{{$v}}", {{end}} }}'
+    printf '\n---\n'
+  done | sed '1i ---' > "$work/secrets.yaml"
+  kn delete statefulsets,deployments,replicasets --all --cascade=orphan > /dev/null
+  kn delete pods --all --grace-period=1 > /dev/null
+  k delete namespace "$namespace" > /dev/null
+  k create namespace "$namespace" > /dev/null
+}
+secrets_return() { kn apply -f "$work/secrets.yaml" > /dev/null; }
+
+has_refused() { kn logs job/init | grep 'refused: the disks are empty'; }
+
+# The Job init has refused, the stores take no write, and no coordinator is ready.
+waits_for_decision() {
+  local status
+  eventually 300 "the Job init refuses" has_refused
+  status=$(http PUT "$(service_url)/v1/kv/members/first" up | sed -n 1p)
+  [ "$status" = 503 ] || die "a write to the empty cluster has got $status"
+  prints_nothing kn get statefulset coordinator -o 'jsonpath={.status.readyReplicas}' || die "a coordinator is ready"
+}

@@ -49,7 +49,9 @@ import dev.ashlar.coordinator.control.Control;
 import dev.ashlar.coordinator.group.ClusterGroup;
 import dev.ashlar.coordinator.membership.DiskMarks;
 import dev.ashlar.coordinator.rollout.ConditionLoop;
+import dev.ashlar.coordinator.rollout.InitLoop;
 import dev.ashlar.coordinator.rollout.RolloutLoop;
+import dev.ashlar.node.kubernetes.KubernetesApi;
 import dev.ashlar.coordinator.state.Intent;
 import dev.ashlar.coordinator.state.Presence;
 import dev.ashlar.coordinator.state.StoreRecord;
@@ -108,6 +110,7 @@ public class CoordinatorNode {
     private volatile MarkExchange markExchange;
     private volatile Running running;
     private volatile Optional<RolloutLoop> rollouts = Optional.empty();
+    private volatile Optional<InitLoop> init = Optional.empty();
     private volatile Optional<ConditionLoop> conditions = Optional.empty();
     private volatile int exitCode;
     private volatile String waitingFor = "starting";
@@ -173,6 +176,7 @@ public class CoordinatorNode {
         stopAnswer = GateAnswer.of(List.of());
         rollouts.ifPresent(RolloutLoop::stop);
         conditions.ifPresent(ConditionLoop::stop);
+        init.ifPresent(InitLoop::stop);
         loop.shutdown();
         try {
             if (!loop.awaitTermination(STOP_WAIT_MS, TimeUnit.MILLISECONDS)) {
@@ -427,17 +431,19 @@ public class CoordinatorNode {
             try {
                 Running started = GroupStart.start(vertx, config, directory, file, content, peers, marks, access);
                 markExchange = new MarkExchange(marks, peers, started.group());
+                started.control().awaitRestore(config.awaitRestore());
                 running = started;
                 waitingFor = "";
-                running.control().awaitRestore(config.awaitRestore());
+                if (config.awaitRestore() && KubernetesApi.isConfigured(System.getenv())) {
+                    init = Optional.of(InitLoop.start(vertx, json, running.control()));
+                }
                 if (config.automaticRollout()) {
                     rollouts = Optional.of(RolloutLoop.start(
                             vertx,
                             access,
                             json,
                             running.control(),
-                            running.formation().clusterId(),
-                            config.awaitRestore()));
+                            running.formation().clusterId()));
                     conditions = ConditionLoop.start(vertx, access, json, running.control(), running.group());
                 }
             } catch (StateDamagedException damaged) {

@@ -85,7 +85,8 @@ public final class Control {
     private volatile int formatOfCoordinators;
     private volatile List<String> coordinatorsOfOldData = List.of();
     /** Empty while it is unknown. */
-    private volatile Optional<Boolean> awaitsRestore = Optional.of(false);
+    private volatile boolean awaitsRestore;
+    private volatile Optional<String> waitingObstacle = Optional.empty();
 
     private volatile Predicate<String> delaysPlacement = store -> false;
 
@@ -405,28 +406,22 @@ public final class Control {
 
     /** Sets whether a new cluster waits for a restore, instead of forming empty. */
     public void awaitRestore(boolean awaits) {
-        awaitsRestore = Optional.of(awaits);
+        awaitsRestore = awaits;
     }
 
-    /** Keeps a new cluster from forming until {@link #awaitRestore} is called again. */
-    public void forgetWhetherToAwaitRestore() {
-        awaitsRestore = Optional.empty();
+    /** Whether the cluster has no shards yet, and gets them only from a restore or the Job init. */
+    public boolean awaitsData() {
+        return awaitsRestore && group.state().shards().isEmpty();
     }
 
-    /** Why a cluster that has all its stores neither forms nor accepts a seed; empty when it does. */
+    /** Sets why a cluster that waits for a restore does not start empty. */
+    public void keepsWaitingBecause(Optional<String> obstacle) {
+        waitingObstacle = obstacle;
+    }
+
+    /** Why a cluster that has all its stores needs an operator before it forms; empty when it does not. */
     public Optional<String> placementObstacle() {
-        ClusterState state = group.state();
-        long nowMs = monotonicMs.getAsLong();
-        return session().flatMap(leading -> {
-            Observed observed = leading.observations().snapshot();
-            if (awaitsRestore.isEmpty()
-                    && InitialPlacement.decide(state, observed, nowMs, 0).isPresent()) {
-                return Optional.of("waiting for the API server of Kubernetes: the StatefulSet store says whether the"
-                        + " cluster waits for a restore, and has not been read yet. Check the Role rollout, and"
-                        + " that the NetworkPolicies admit the port of the API server");
-            }
-            return Optional.empty();
-        });
+        return waitingObstacle.filter(_ -> seeding() == SeedState.WAITING);
     }
 
     /** Why old data keeps the cluster closed; empty when it does not, or this coordinator does not lead. */
@@ -462,12 +457,11 @@ public final class Control {
         reports.keySet().removeIf(store -> observed.store(store)
                 .filter(seen -> seen.freshAt(nowMs))
                 .isEmpty());
-        return new Seeding(awaitsRestore.orElse(true), reports);
+        return new Seeding(awaitsRestore, reports);
     }
 
     private boolean isPlacementDelayed(ClusterState state) {
-        return awaitsRestore.isEmpty()
-                || state.presentStores().stream()
+        return state.presentStores().stream()
                         .filter(store -> store.presence() == Presence.UP)
                         .map(store -> store.id().name())
                         .anyMatch(delaysPlacement);

@@ -9,8 +9,12 @@ import org.eclipse.microprofile.health.Readiness;
 
 import dev.ashlar.coordinator.boot.CaughtUp;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
+import dev.ashlar.node.kubernetes.KubernetesApi;
 
-/** Readiness: this coordinator follows a leader, has caught up with it, and votes. */
+/**
+ * Readiness: this coordinator follows a leader, has caught up with it, and votes. On Kubernetes, the cluster must not be
+ * waiting for its data either, so that no GitOps tool shows it as healthy. Stores find the coordinators regardless.
+ */
 @Readiness
 @ApplicationScoped
 public class ReadyCheck implements HealthCheck {
@@ -23,11 +27,14 @@ public class ReadyCheck implements HealthCheck {
 
     @Override
     public HealthCheckResponse call() {
+        boolean awaitsData = KubernetesApi.isConfigured(System.getenv())
+                && node.running().filter(r -> r.control().awaitsData()).isPresent();
         return HealthCheckResponse.named("follows-a-leader")
                 .status(node.running()
                         .filter(CaughtUp::isCaughtUp)
                         .filter(CaughtUp::votes)
-                        .isPresent())
+                        .isPresent() && !awaitsData)
+                .withData("awaits_data", awaitsData)
                 .withData("votes", node.running().filter(CaughtUp::votes).isPresent())
                 .withData(
                         "leader",

@@ -34,6 +34,8 @@ record Condition(Cause cause, String message) {
         STARTING,
         RESTORING,
         KEYS_UNKNOWN,
+        DATA_LOST,
+        INIT_FAILING,
         NO_QUORUM,
         TOO_FEW_STORES,
         TOO_FEW_COORDINATORS,
@@ -70,6 +72,7 @@ record Condition(Cause cause, String message) {
         return switch (cause) {
             case SERVING -> "healthy";
             case STARTING, RESTORING, KEYS_UNKNOWN -> "progressing";
+            case DATA_LOST, INIT_FAILING -> "degraded";
             case NO_QUORUM, TOO_FEW_STORES, TOO_FEW_COORDINATORS, POD_FAILING, CERTIFICATE -> "degraded";
         };
     }

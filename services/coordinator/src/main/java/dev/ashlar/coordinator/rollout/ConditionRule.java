@@ -27,7 +27,7 @@ final class ConditionRule {
 
     private static final Condition AWAITING_RESTORE = new Condition(
             Cause.RESTORING,
-            "The cluster serves no keys until its restore ends. See the log of the Job restore, or `ashlar status`.");
+            "The new cluster serves no keys until the Job restore or init has ended. See its log, or `ashlar status`.");
 
     private static final Condition NO_SHARDS = new Condition(
             Cause.NO_QUORUM,

@@ -37,9 +37,6 @@ public final class RolloutLoop {
     /** How long a new cluster waits to learn whether its disks must grow. */
     private static final long FIRST_READ_MS = 30_000;
 
-    /** Annotation of the stores' StatefulSet, so that removing it restarts no pod. */
-    private static final String AWAIT_RESTORE = "ashlar.dev/await-restore";
-
     private static final String REPLACED =
             "The stores' StatefulSet was replaced. The stores restart together, once the old pods have ended.";
 
@@ -52,21 +49,16 @@ public final class RolloutLoop {
     private final Vertx vertx;
     private final ObjectMapper json;
     private final Sampler sampler;
-    private final boolean awaitsRestore;
     private final Thread thread = Thread.ofPlatform().daemon().name("rollout").unstarted(this::run);
     private volatile Optional<Report> report = Optional.empty();
     private Optional<Running> running = Optional.empty();
     private Optional<BaselineMeter> meter = Optional.empty();
-    /** Whether the StatefulSet, when it was last seen, told a new cluster to wait for a restore. */
-    private boolean isToldToWait;
-
     private String disksText = "";
     private long writtenMs;
     private long transferredMs;
 
     private RolloutLoop(
-            Vertx vertx, Access access, ObjectMapper json, Control control, String clusterId, boolean awaitsRestore) {
-        this.awaitsRestore = awaitsRestore;
+            Vertx vertx, Access access, ObjectMapper json, Control control, String clusterId) {
         this.control = control;
         this.vertx = vertx;
         this.json = json;
@@ -75,10 +67,9 @@ public final class RolloutLoop {
         this.transferredMs = control.nowMs();
     }
 
-    /** @param awaitsRestore whether a new cluster waits for a restore without the annotation too */
     public static RolloutLoop start(
-            Vertx vertx, Access access, ObjectMapper json, Control control, String clusterId, boolean awaitsRestore) {
-        RolloutLoop loop = new RolloutLoop(vertx, access, json, control, clusterId, awaitsRestore);
+            Vertx vertx, Access access, ObjectMapper json, Control control, String clusterId) {
+        RolloutLoop loop = new RolloutLoop(vertx, access, json, control, clusterId);
         loop.awaitFirstRead();
         loop.thread.start();
         return loop;
@@ -136,13 +127,6 @@ public final class RolloutLoop {
             Optional<JsonNode> found = stores(kubernetes, cluster);
             // After the read, so that each later change by a successor makes this coordinator's patch conflict.
             control.awaitConfirmation();
-            isToldToWait = found.map(
-                            set -> "true".equals(Resources.annotations(set).get(AWAIT_RESTORE)))
-                    .orElse(isToldToWait);
-            // Before its stores have registered, a new cluster's StatefulSet may simply not exist yet.
-            if (found.isPresent() || !cluster.addresses().isEmpty()) {
-                control.awaitRestore(awaitsRestore || isToldToWait);
-            }
             if (found.isPresent() && kubernetes.awaitsPredecessor(found.get(), nowS())) {
                 // Each patch would make the controller fail once more, and double its delay.
                 report = Optional.of(new Report(Phase.PROGRESSING, REPLACED));
@@ -170,11 +154,7 @@ public final class RolloutLoop {
         return false;
     }
 
-    /** A cluster that formed without having read its StatefulSet could serve empty in place of its restore. */
     private void awaitFirstRead() {
-        if (!awaitsRestore && !isToldToWait && KubernetesApi.isConfigured(System.getenv())) {
-            control.forgetWhetherToAwaitRestore();
-        }
         long untilMs = control.nowMs() + FIRST_READ_MS;
         control.delayPlacementFor(store -> control.nowMs() < untilMs);
     }

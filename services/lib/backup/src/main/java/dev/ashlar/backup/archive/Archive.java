@@ -61,13 +61,19 @@ public final class Archive implements AutoCloseable {
         return catalog;
     }
 
-    /** Lists all objects for a recovery, which must not overlook those of a newer layout. */
-    public ArchiveCatalog wholeCatalog() throws IOException {
+    /** Lists all objects for a reader that must not overlook those of a newer layout. */
+    public ArchiveCatalog knownCatalog() throws IOException {
         ArchiveCatalog catalog = catalog();
         if (catalog.hasNewerLayout()) {
             throw new ArchiveException(bucket.address(Chain.ROOT)
                     + " was written by a newer version of Ashlar: recover with that version");
         }
+        return catalog;
+    }
+
+    /** Lists all objects for a recovery, which needs an archive. */
+    public ArchiveCatalog wholeCatalog() throws IOException {
+        ArchiveCatalog catalog = knownCatalog();
         if (catalog.timelines().isEmpty()) {
             throw new ArchiveException("there is no archive in " + bucket.address("")
                     + ": name the bucket and prefix of the archiver's ASHLAR_S3_URL");

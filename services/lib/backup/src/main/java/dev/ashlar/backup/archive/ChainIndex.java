@@ -94,7 +94,7 @@ public final class ChainIndex {
     }
 
     /** The end of the last cut, whether it can be recovered or not; 0 without a cut. */
-    long endMs() {
+    public long endMs() {
         return endMs;
     }
 

@@ -14,7 +14,6 @@ import java.util.Optional;
 import dev.ashlar.backup.file.Backup;
 import dev.ashlar.backup.file.CheckpointDownload;
 import dev.ashlar.backup.file.Download;
-import dev.ashlar.backup.file.Origins;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.file.StoredBackup;
 import dev.ashlar.backup.s3.Bucket;
@@ -23,6 +22,7 @@ import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.cluster.ClusterHeader;
+import dev.ashlar.common.cluster.SeedState;
 import dev.ashlar.common.disk.FreeSpace;
 
 /**
@@ -40,7 +40,7 @@ import dev.ashlar.common.disk.FreeSpace;
  *
  * <p>With {@code --before-restore}, the Job deletes and copies no backup, since the restore may need the oldest one.
  *
- * <p>Exit codes: 0 success or an unused cluster, 3 no backup, 4 a backup that was not copied.
+ * <p>Exit codes: 0 success or a cluster without keys, 3 no backup, 4 a backup that was not copied.
  */
 final class BackupJob {
     private static final int EXIT_NO = 3;
@@ -91,7 +91,13 @@ final class BackupJob {
         Backup backup;
         try (ApiClient stores = settings.stores()) {
             deleteParts();
-            clusterId(stores).ifPresent(id -> stores.addHeader(ClusterHeader.NAME, id));
+            field(stores, "/v1/cluster", "cluster_id").ifPresent(id -> stores.addHeader(ClusterHeader.NAME, id));
+            if (field(stores, "/v1/seed", "state").equals(Optional.of(SeedState.WAITING.word()))) {
+                report.noKeys();
+                System.out.println("backup: no backup was made, and none was deleted: the cluster has no data, and"
+                        + " waits for a restore");
+                return isBeforeRestore ? 0 : EXIT_NO;
+            }
             backup = download(stores, part);
             if (backup.shortcoming().isPresent()) {
                 return discard(backup);
@@ -123,12 +129,12 @@ final class BackupJob {
     }
 
     /** Asks once. A backup does not depend on the status, and its download reports what is wrong with the stores. */
-    private static Optional<String> clusterId(ApiClient stores) throws InterruptedException {
-        try (InputStream view = stores.stream("/v1/cluster")) {
+    private static Optional<String> field(ApiClient stores, String path, String name) throws InterruptedException {
+        try (InputStream view = stores.stream(path)) {
             return Optional.of(JsonValue.parse(view.readNBytes(VIEW_BYTES_MAX))
-                            .path("cluster_id")
+                            .path(name)
                             .asText())
-                    .filter(id -> !id.isEmpty());
+                    .filter(value -> !value.isEmpty());
         } catch (IOException | AshlarException unknown) {
             return Optional.empty();
         }
@@ -202,16 +208,12 @@ final class BackupJob {
         }
     }
 
-    /** Reports a backup that is not saved. An unused cluster is no failure, unless it may have lost another one's data. */
-    private int discard(Backup backup) throws IOException {
-        boolean mayBeLost = Origins.newest(StoredBackup.in(directory))
-                .filter(newest -> !newest.isOf(backup.header().clusterId()))
-                .isPresent();
+    /** Reports a backup that is not saved. A cluster that nobody uses is no failure, but an unfinished restore is. */
+    private int discard(Backup backup) {
         report.noKeys();
         System.out.println("backup: no backup was made, and none was deleted: the new one "
-                + backup.shortcoming().orElseThrow()
-                + (mayBeLost ? ". The newest is of another cluster, so restore it if the data was lost" : ""));
-        return (mayBeLost || backup.isPartlyRestored()) && !isBeforeRestore ? EXIT_NO : 0;
+                + backup.shortcoming().orElseThrow());
+        return backup.isPartlyRestored() && !isBeforeRestore ? EXIT_NO : 0;
     }
 
     private int copy(Predecessors lineage) {

@@ -28,8 +28,8 @@ final class BackupTable {
 
     private BackupTable() {}
 
-    /** A broken bucket gives only a warning. */
-    static void print(Path directory, JobSettings settings) throws IOException {
+    /** A broken bucket gives a warning, and no report. */
+    static void print(Path directory, JobSettings settings, JobReport report) throws IOException {
         BackupTable table = new BackupTable();
         for (StoredBackup file : StoredBackup.in(directory)) {
             table.rows.put(file, new Row("claim", Backup.keysIn(directory.resolve(file.name()))));
@@ -40,6 +40,7 @@ final class BackupTable {
             if (bucket.isPresent()) {
                 table.addObjects(bucket.get());
             }
+            report.listed(SavedData.read(directory, bucket).lastWriter().orElse("none"));
         } catch (IOException broken) {
             System.out.println(
                     "warning: the bucket cannot be read, and may have further backups: " + broken.getMessage());

@@ -20,19 +20,23 @@ public final class JobCommand {
     private static final int EXIT_USAGE = 2;
     private static final String BACKUP = "backup";
     private static final String RESTORE = "restore";
+    private static final String INIT = "init";
     private static final String ARCHIVE = "archive";
     private static final String BEFORE_RESTORE = "--before-restore";
     private static final String VERIFY = "--verify";
     private static final String LIST = "--list";
+    private static final String REPLACE = "--replace=";
     private static final String KEYSPACE = "--keyspace=";
     private static final String PREFIX = "--prefix=";
     private static final String USAGE = "usage: backup DIRECTORY [--before-restore],"
-            + " restore PATH [--verify | --list | --keyspace=NAME [--prefix=PREFIX]], or archive";
+            + " restore PATH [--verify | --list | --keyspace=NAME [--prefix=PREFIX]],"
+            + " init DIRECTORY [--replace=CLUSTER], or archive";
 
     /** The options that may follow the path of each command. */
     private static final Map<String, List<List<String>>> OPTIONS = Map.of(
             BACKUP, List.of(List.of(BEFORE_RESTORE)),
             RESTORE, List.of(List.of(VERIFY), List.of(LIST), List.of(KEYSPACE), List.of(KEYSPACE, PREFIX)),
+            INIT, List.of(List.of(REPLACE)),
             ARCHIVE, List.of());
 
     private JobCommand() {}
@@ -82,11 +86,13 @@ public final class JobCommand {
                 case RESTORE ->
                     switch (option) {
                         case VERIFY -> RestoreJob.verify(Path.of(args[1]), environment, report);
-                        case LIST -> RestoreJob.list(Path.of(args[1]), environment);
+                        case LIST -> RestoreJob.list(Path.of(args[1]), environment, report);
                         case KEYSPACE ->
                             RestoreJob.keyspace(Path.of(args[1]), selection(args), environment, converter, report);
                         default -> RestoreJob.run(Path.of(args[1]), environment, converter, report);
                     };
+                case INIT ->
+                    InitJob.run(Path.of(args[1]), value(args, REPLACE).filter(id -> !id.isEmpty()), environment);
                 default -> ArchiveJob.run(environment);
             };
         } finally {

@@ -42,6 +42,12 @@ public final class JobReport {
         fields.put("summary", summary);
     }
 
+    /** @param lastWriter the value that a wipe must name */
+    void listed(String lastWriter) {
+        fields.put("result", "listed");
+        fields.put("last_writer", lastWriter);
+    }
+
     void restored() {
         fields.put("result", "restored");
     }

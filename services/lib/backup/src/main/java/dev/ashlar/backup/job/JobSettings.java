@@ -98,6 +98,11 @@ final class JobSettings {
         return text("ASHLAR_SORT_DIR").map(Path::of);
     }
 
+    /** The files that declare keyspaces, as for the stores. */
+    Optional<Path> keyspacesDirectory() {
+        return text("ASHLAR_KEYSPACES_DIR").map(Path::of);
+    }
+
     Connection connection() throws IOException {
         Optional<String> token = text("ASHLAR_TOKEN");
         Optional<String> tokenFile = text("ASHLAR_TOKEN_FILE");

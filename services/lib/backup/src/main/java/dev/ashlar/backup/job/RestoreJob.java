@@ -95,8 +95,8 @@ final class RestoreJob {
                 () -> ChosenBackup.of(path, new JobSettings(environment)).reportVerified(report));
     }
 
-    static int list(Path directory, Map<String, String> environment) {
-        return exitCode(() -> BackupTable.print(directory, new JobSettings(environment)));
+    static int list(Path directory, Map<String, String> environment, JobReport report) {
+        return exitCode(() -> BackupTable.print(directory, new JobSettings(environment), report));
     }
 
     private static int exitCode(Task task) {

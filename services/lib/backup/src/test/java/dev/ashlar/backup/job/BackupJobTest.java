@@ -216,17 +216,6 @@ class BackupJobTest {
         assertThat(files()).containsExactly("ashlar-2021.backup");
     }
 
-    @Test
-    void aClusterWithoutKeysFailsOnlyBesideTheBackupOfAnother() throws IOException {
-        backup = Samples.backup();
-        Files.write(directory.resolve("ashlar-1.backup"), Samples.backupOf("c-1", 1));
-        assertThat(run("admin", "1")).isZero();
-
-        Files.write(directory.resolve("ashlar-1.backup"), Samples.backupOf("lost", 1));
-
-        assertThat(run("admin", "1")).isEqualTo(3);
-    }
-
     /** Regression: a URL that could not be parsed ended the Job with exit code 1, so it ran again and again. */
     @Test
     void aBackupThatIsNotCopiedHasItsOwnExitCode() throws IOException {

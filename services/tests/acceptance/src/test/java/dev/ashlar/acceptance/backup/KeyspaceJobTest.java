@@ -24,7 +24,7 @@ class KeyspaceJobTest {
     @Test
     void oneKeyspaceReturnsWithoutOverwritingAndEndsNoWait() {
         try (CheckpointCluster target = CheckpointCluster.waiting("keyspace-job", new ClusterSize(1, 1, 1))) {
-            target.apis().http().send("DELETE", "/v1/seed", "").is(200);
+            assertThat(job(target, "init")).isZero();
             BothApis apis = target.awaitKeyTables().apis();
             Http http = apis.http();
             http.send("PUT", TEAM, "");

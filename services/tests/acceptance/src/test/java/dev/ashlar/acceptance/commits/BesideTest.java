@@ -50,7 +50,8 @@ class BesideTest {
                 .contains("store.copy.svc")
                 .doesNotContain(".kv");
         assertThat(copy.only(STORES).toString())
-                .contains("9Gi", "r.example/ashlar/store:1.0.0", "\"replicas\":3", "await-restore\":\"true\"");
+                .contains("9Gi", "r.example/ashlar/store:1.0.0", "\"replicas\":3");
+        assertThat(copy.toString()).contains("ASHLAR_AWAIT_RESTORE").doesNotContain("ashlar.dev/init");
         assertThat(copy.only(RESTORE).findValue("args")).map(JsonNode::asText).containsExactly("restore", "/backup");
         assertThat(variables(copy.only(RESTORE))).containsKey("ASHLAR_CA_FILE");
         assertThat(copy.only("NetworkPolicy/store-backup").toString()).contains("{\"ports\":[{\"protocol\":\"TCP\"}]}");
@@ -176,7 +177,7 @@ class BesideTest {
                 .map(Rendering::id)
                 .contains("CronJob/backup")
                 .doesNotContain(RESTORE);
-        assertThat(cluster.toString()).doesNotContain("ashlar-s3", "await-restore");
+        assertThat(cluster.toString()).contains("ashlar.dev/init").doesNotContain("ashlar-s3");
     }
 
     @Test

@@ -30,6 +30,8 @@ class RestoreGuardsTest {
                 *'job-name=nightly'*) echo "${POD:-}" ;;
                 *'job rollout-'*conditions* | *'job recover-'*conditions*) echo Complete ;;
                 *'job recover-'*args*) echo /backup/point-in-time.backup ;;
+                *'statefulsets store coordinator'*) echo 0 0 ;;
+                *'/health-generation'*) echo "${HEALTH:-}" ;;
                 *'job restore'*args*) echo "${ARGS-restore /backup/a.backup}" ;;
                 *'job restore'*completionTime*) echo 2020-01-01T00:00:00Z ;;
                 *'job restore'*conditions*) echo "${JOB:-}" ;;
@@ -116,6 +118,29 @@ class RestoreGuardsTest {
     }
 
     @Test
+    void aWipeNamesTheLastWriterUntilTheEmptyClusterServes() throws Exception {
+        run("bin/rollout switch rolling");
+        String wipe = " LOG='TIME ' SERVERS=\"echo '3|3|3|'\" WAIT=5 bin/rollout wipe --no-last-backup";
+        assertThat(refused("REPORT='{\"last_writer\":\"c-1\"}'" + wipe)).contains("no terminal");
+        assertThat(refused("REPORT=" + wipe + " --yes")).contains("Repair the bucket");
+
+        assertThat(run("REPORT='{\"last_writer\":\"c-1\"}'" + wipe + " --yes")).contains("the cluster is empty");
+
+        assertThat(user.git("log", "-4", "--format=%s", "origin/main").lines())
+                .containsExactly("End the wipe", "Switch to rolling", "Allow an empty cluster", "Switch to stopped");
+        assertThat(user.git("show", "HEAD~1:kv/parameters.env")).contains("wipe=c-1");
+        assertThat(user.file("kv/parameters.env")).content().doesNotContain("wipe=");
+    }
+
+    @Test
+    void aClusterThatHasLostItsDataEndsTheWait() throws Exception {
+        String said = run("""
+                ! HEALTH='1|r r|1 r|degraded|data-lost|Decide.' SERVERS="echo '3|||'" WAIT=600 bin/rollout switch rolling""");
+
+        assertThat(said).contains("Decide. To see the backups");
+    }
+
+    @Test
     void aStoppedClusterRestoresOnlyWithoutItsClaimsAndStartsOnlyWithThem() throws Exception {
         run("bin/rollout switch stopped");
 
@@ -196,7 +221,7 @@ class RestoreGuardsTest {
 
         String said = run("""
                 colleague=$(git commit-tree -p HEAD -m Meanwhile HEAD^{tree})
-                SERVERS="git push -q origin $colleague:main; echo '3|3|3||'" WAIT=30 bin/rollout restore""");
+                SERVERS="git push -q origin $colleague:main; echo '3|3|3|'" WAIT=30 bin/rollout restore""");
 
         assertThat(said).contains("somebody else has pushed first", "the data is restored");
         assertThat(user.git("log", "-2", "--format=%s", "origin/main")).isEqualTo("End the restore\nMeanwhile");

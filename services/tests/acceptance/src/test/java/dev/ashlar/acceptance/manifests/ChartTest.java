@@ -327,16 +327,6 @@ class ChartTest {
         assertThat(own.only("CronJob/backup")).isEqualTo(shared.only("CronJob/backup"));
     }
 
-    /** Regression: the cluster formed empty and open, and one put made the restore refuse. */
-    @Test
-    void aRestoreIsAwaitedWithoutAutomaticRolloutsToo() throws Exception {
-        String values = "{rollout: {automatic: false}, backup: {enabled: true}, restore: {enabled: %s}}";
-
-        assertThat(variables(helm(values.formatted(true)).only("StatefulSet/coordinator")))
-                .containsEntry("ASHLAR_AWAIT_RESTORE", "true");
-        assertThat(helm(values.formatted(false)).toString()).doesNotContain("ASHLAR_AWAIT_RESTORE");
-    }
-
     @Test
     void checkpointsAreOptionalAndARestoreChangesNoPod() throws Exception {
         String values = "{rollout: {automatic: true}, backup: {enabled: true, checkpoint: X}, restore: {enabled: X}}";
@@ -345,9 +335,9 @@ class ChartTest {
         Rendering without = helm(values.replace("X", "false"));
 
         assertThat(variables(with.only("CronJob"))).containsEntry("ASHLAR_CHECKPOINT", "true");
-        assertThat(with.only("StatefulSet/store").findValuesAsText("ashlar.dev/await-restore"))
-                .containsExactly("true");
-        assertThat(without.toString()).doesNotContain("ASHLAR_CHECKPOINT", "await-restore");
+        assertThat(variables(with.only("StatefulSet/coordinator"))).containsEntry("ASHLAR_AWAIT_RESTORE", "true");
+        assertThat(with.toString()).doesNotContain("ashlar.dev/init");
+        assertThat(without.toString()).contains("ashlar.dev/init").doesNotContain("ASHLAR_CHECKPOINT");
         for (String id : List.of("StatefulSet/store", "StatefulSet/coordinator")) {
             assertThat((Object) with.only(id).path("spec"))
                     .isEqualTo(without.only(id).path("spec"));

@@ -67,11 +67,10 @@ class ExampleOverlaysTest {
         JsonNode job = recovery.only("Job/restore");
 
         assertThat(job.findValue("args")).map(JsonNode::asText).containsExactly("restore", "/backup");
-        assertThat(((ObjectNode) recovery.only(STORES).at("/metadata/annotations")).remove("ashlar.dev/await-restore"))
-                .hasToString("\"true\"");
-        assertThat(recovery.objects())
-                .filteredOn(object -> !object.equals(job))
-                .isEqualTo(render("production").objects());
+        Rendering production = render("production");
+        assertThat(((ObjectNode) production.only("CronJob").at("/metadata/annotations")).remove("ashlar.dev/init"))
+                .isNotNull();
+        assertThat(recovery.objects()).filteredOn(object -> !object.equals(job)).isEqualTo(production.objects());
     }
 
     private static List<JsonNode> productionAtPartition(int partition) throws Exception {
