@@ -1,20 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run
 # Argo CD shows each fault within a minute, the commit that cures it syncs, and planned restarts are never Degraded.
-# The drill leaves five coordinators, since none can be removed.
 in_production || return 0
-
-condition_is() { # HEALTH PATTERN of `CAUSE: MESSAGE`
-  local a='.metadata.annotations.status\.ashlar\.dev' text
-  text=$(kn get statefulset coordinator -o "jsonpath={$a/health-cause}: {$a/health-message}")
-  echo "$text"
-  [[ $text =~ $2 ]] && health_is "$1"
-}
-argocd_shows() { # HEALTH PATTERN
-  local began
-  began=$(now_ms)
-  eventually 60 "Argo CD shows $1 for $2" condition_is "$1" "$2"
-  seen "$1 after $(ms_since "$began"): $(condition_is "$1" "$2")"
-}
 
 has_replicas() { [ "$(kn get statefulset "$1" -o 'jsonpath={.spec.replicas}')" = "$2" ]; }
 push_replicas() { # SERVICE COUNT
@@ -23,11 +9,7 @@ push_replicas() { # SERVICE COUNT
   eventually 120 "the commit is applied" has_replicas "$1" "$2"
 }
 
-status_matches() { # PATTERN, of the view that `ashlar status` gets
-  local view
-  view=$(http GET "$(service_url)/v1/cluster?live=true")
-  [[ $view =~ $1 ]] || { echo "${view##*\"archive\"}"; return 1; }
-}
+voters_are() { strong && [ "$(cluster_view | grep -o '"name":"coordinator-[0-9]*"' | sort -u | wc -l)" = "$1" ]; } # COUNT
 backups_are_fine() { status_matches '"last_success_ms":[1-9]' && ! status_matches '"backup_[a-z]+: '; }
 
 stage_begin
@@ -85,16 +67,14 @@ eventually 120 "Argo CD shows the stop" health_is Suspended
 component_off stop
 push_replicas coordinator 5
 becomes_healthy
+eventually 120 "all five coordinators vote" voters_are 5
+
+# Fewer coordinators.
+push_replicas coordinator 3
+eventually 120 "two voters are removed" voters_are 3
+becomes_healthy
 kill "$watcher" || die "the watch has ended early: $(tail -1 "$work/healths")"
 healths=$(uniq "$work/healths" | xargs)
 [[ $healths == *Progressing* && $healths != *Degraded* ]] || die "during planned restarts, Argo CD showed: $healths"
-seen "a release, a stop and a start: $healths"
-
-# Fewer coordinators than voters.
-eventually 120 "all five coordinators vote" strong
-push_replicas coordinator 3
-argocd_shows Degraded '^too-few-coordinators.*replicas to 5'
-push_replicas coordinator 5
-becomes_healthy
-eventually 120 "full strength" strong
+seen "a release, a stop, a start and two coordinators fewer: $healths"
 all_stages_are_there

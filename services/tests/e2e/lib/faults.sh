@@ -2,7 +2,7 @@
 # `NODE_FAULT cut NODE`, `NODE_FAULT kill NODE`, `NODE_FAULT heal NODE`, and `NODE_FAULT exec NODE COMMAND...` for a command on a node.
 # Likewise API_SERVER_FAULT is called as `API_SERVER_FAULT stop` and `API_SERVER_FAULT start`.
 
-faulty_node='' cordoned='' argocd_away=''
+faulty_nodes='' cordoned='' argocd_away=''
 
 node_fault() { # cut|kill|heal NODE
   if [ -n "${NODE_FAULT:-}" ]; then
@@ -16,12 +16,13 @@ node_fault() { # cut|kill|heal NODE
   else
     die "set NODE_FAULT to a program that cuts nodes off (services/tests/e2e/lib/faults.sh)"
   fi
-  if [ "$1" = heal ]; then faulty_node=''; else faulty_node=$2; fi
+  if [ "$1" = heal ]; then faulty_nodes=${faulty_nodes/ $2/}; else faulty_nodes+=" $2"; fi
 }
 
 # A run that fails in the middle leaves no broken node behind.
 heal_all() {
-  [ -z "$faulty_node" ] || node_fault heal "$faulty_node" || true
+  local node
+  for node in $faulty_nodes; do node_fault heal "$node" || true; done
   [ -z "$cordoned" ] || uncordon "$cordoned" || true
   [ -z "$argocd_away" ] || argocd_on || true
 }

@@ -62,6 +62,25 @@ health_is() { # HEALTH: at the newest commit
   [[ $state == "Synced $1 $(head_commit) "* ]] || { echo "$state"; return 1; }
 }
 
+condition_is() { # HEALTH PATTERN of `CAUSE: MESSAGE`
+  local a='.metadata.annotations.status\.ashlar\.dev' text
+  text=$(kn get statefulset coordinator -o "jsonpath={$a/health-cause}: {$a/health-message}")
+  echo "$text"
+  [[ $text =~ $2 ]] && health_is "$1"
+}
+argocd_shows() { # HEALTH PATTERN
+  local began
+  began=$(now_ms)
+  eventually 60 "Argo CD shows $1 for $2" condition_is "$1" "$2"
+  seen "$1 after $(ms_since "$began"): $(condition_is "$1" "$2")"
+}
+
+status_matches() { # PATTERN, of the view that `ashlar status` gets
+  local view
+  view=$(http GET "$(service_url)/v1/cluster?live=true")
+  [[ $view =~ $1 ]] || { echo "${view##*\"archive\"}"; return 1; }
+}
+
 claims_have_grown() {
   local pods pod size wanted
   pods=$(store_names | not_empty stores) || return

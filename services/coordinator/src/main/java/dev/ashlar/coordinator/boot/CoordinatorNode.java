@@ -58,6 +58,8 @@ import dev.ashlar.coordinator.state.StoreRecord;
 import dev.ashlar.coordinator.view.CoordinatorPhases.Heard;
 import dev.ashlar.coordinator.view.QuorumRisk;
 import dev.ashlar.node.config.ReportedVersion;
+import dev.ashlar.node.kubernetes.KubernetesApi;
+import dev.ashlar.node.kubernetes.OwnStatefulSet;
 import dev.ashlar.node.stop.RunMarker;
 import dev.ashlar.raft.Member;
 import dev.ashlar.raft.state.StateDamagedException;
@@ -102,6 +104,7 @@ public class CoordinatorNode {
     private final Vertx vertx;
     private final ObjectMapper json;
     private final Access access;
+    private final WantedCount wantedCount;
     private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("coordinator").factory());
     private volatile DataDirectory directory;
@@ -138,6 +141,8 @@ public class CoordinatorNode {
         this.vertx = vertx;
         this.json = json;
         this.access = access;
+        this.wantedCount = new WantedCount(
+                new OwnStatefulSet(vertx, json, System.getenv(), KubernetesApi.account(System.getenv())), config.name());
     }
 
     /**
@@ -352,9 +357,11 @@ public class CoordinatorNode {
         return peers.ask().toCompletionStage().exceptionally(failed -> List.of());
     }
 
-    /** The number of coordinators that should vote. */
-    public int configuredCount() {
-        return config.expect();
+    /** The number of coordinators that should vote: that of their StatefulSet, or else {@code ASHLAR_EXPECT}. */
+    CompletionStage<Integer> configuredCount() {
+        // An old number could let the second of two voters stop before its removal, which needs both.
+        CompletionStage<Void> read = members().size() == 2 ? wantedCount.refresh() : CompletableFuture.completedFuture(null);
+        return read.thenApply(_ -> wantedCount.poll().orElse(config.expect()));
     }
 
     /** Names of the members that have not responded for {@link #SILENT_AFTER_MS}. */
@@ -533,7 +540,8 @@ public class CoordinatorNode {
                 running.formation().clusterId(),
                 running.group().status(),
                 running.group().progress(),
-                lastAnswers);
+                lastAnswers,
+                wantedCount.poll());
         next.ifPresent(change -> {
             LOG.infof("changing the coordinators' group: %s", change);
             memberChange = running.group()

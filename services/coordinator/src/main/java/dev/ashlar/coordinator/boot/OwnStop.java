@@ -16,6 +16,7 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
+import org.jboss.logging.Logger;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.HttpAnswer;
@@ -43,6 +44,7 @@ import dev.ashlar.node.kubernetes.OwnStatefulSet;
  */
 @ApplicationScoped
 public class OwnStop {
+    private static final Logger LOG = Logger.getLogger(OwnStop.class);
     private static final int TIMEOUT_MS = 3_000;
     private static final long LEADERLESS_MS = 60_000;
     private static final long READ_SET_EVERY_MS = 10_000;
@@ -93,7 +95,7 @@ public class OwnStop {
         if (!leads && leader.isEmpty()) {
             boolean lasts = System.nanoTime() - ledNanos >= TimeUnit.MILLISECONDS.toNanos(LEADERLESS_MS);
             return GateAnswer.of(
-                    lasts || running.get().control().sawShutdown()
+                    lasts || running.get().control().sawShutdown() || isPermittedByAnyMember()
                             ? List.of()
                             : List.of("the coordinators have no leader"));
         }
@@ -107,6 +109,21 @@ public class OwnStop {
         } catch (ApiException | IOException | TimeoutException failed) {
             return GateAnswer.of(List.of("cannot ask the leading coordinator: " + failed.getMessage()));
         }
+    }
+
+    /** A removed member hears from no leader, so it asks all members that respond. Only the leader gives a permission. */
+    private boolean isPermittedByAnyMember() throws InterruptedException {
+        for (String member : node.members()) {
+            try {
+                if (node.heard(member).filter(heard -> !heard.missed()).isPresent()
+                        && ask(node.httpAddress(member)).reasons().isEmpty()) {
+                    return true;
+                }
+            } catch (ExecutionException | IOException | TimeoutException notLeading) {
+                LOG.debugf("%s gives no permission to stop: %s", member, notLeading.getMessage());
+            }
+        }
+        return false;
     }
 
     private static boolean isBroken(ClusterGroup group) {

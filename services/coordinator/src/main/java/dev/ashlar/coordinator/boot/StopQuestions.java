@@ -50,9 +50,13 @@ public class StopQuestions {
      * @param asks whether the coordinator itself asks and stops after a permission
      */
     public CompletionStage<GateAnswer> coordinator(String name, boolean asks) {
+        return node.configuredCount().thenCompose(count -> coordinator(name, asks, count));
+    }
+
+    private CompletionStage<GateAnswer> coordinator(String name, boolean asks, int count) {
         return node.askOthers().thenCompose(this::confirmed).thenApply(asked -> {
             CoordinatorNode.Running running = leading();
-            CoordinatorsSeen seen = seen(running, asked);
+            CoordinatorsSeen seen = seen(running, asked, count);
             if (!seen.members().contains(name)) {
                 throw new ApiException(
                         ErrorCode.NOT_FOUND, name + " is not a member of the coordinators' group: " + seen.members());
@@ -72,7 +76,7 @@ public class StopQuestions {
                 .orElseThrow(() -> new ApiException(ErrorCode.NO_LEADER, "this coordinator is not the leader", 1_000));
     }
 
-    private CoordinatorsSeen seen(CoordinatorNode.Running running, List<Answer> asked) {
+    private CoordinatorsSeen seen(CoordinatorNode.Running running, List<Answer> asked, int configured) {
         GroupStatus status = running.group().status();
         List<String> members = status.voters().stream().map(StopQuestions::name).toList();
         List<String> joining = status.learners().stream()
@@ -85,7 +89,7 @@ public class StopQuestions {
                 joining,
                 silent(status, asked),
                 GroupHealth.of(node, running.group(), status).unhealthy(),
-                node.configuredCount());
+                configured);
     }
 
     /** The voters whose disk has not responded. A coordinator that is back with a new disk is not yet the voter. */

@@ -45,8 +45,8 @@ public final class Rejoin {
                 .map(BootstrapStatus::name)
                 .distinct()
                 .count();
-        int members =
-                Math.max(Math.max(expect, answers.size()), formation.members().size());
+        // The founding members say nothing here, since the group may have shrunk.
+        int members = Math.max(expect, answers.size());
         return serving > members / 2;
     }
 }

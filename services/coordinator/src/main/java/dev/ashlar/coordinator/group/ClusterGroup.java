@@ -206,6 +206,7 @@ public final class ClusterGroup implements AutoCloseable {
             case GroupMembers.Change.AddLearner add -> group.addLearner(add.member());
             case GroupMembers.Change.Promote promote -> group.promote(promote.member());
             case GroupMembers.Change.Remove remove -> group.remove(remove.member());
+            case GroupMembers.Change.HandOver handOver -> group.transferLeadership(handOver.member());
         };
     }
 

@@ -14,9 +14,9 @@ import io.vertx.core.Vertx;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.access.Access;
-import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.BackupStatus;
 import dev.ashlar.common.error.ApiException;
+import dev.ashlar.coordinator.bootstrap.GroupMembers;
 import dev.ashlar.coordinator.control.Control;
 import dev.ashlar.coordinator.group.ClusterGroup;
 import dev.ashlar.coordinator.rollout.ConditionRule.Facts;
@@ -211,9 +211,7 @@ public final class ConditionLoop {
     /** The number of replicas that includes the pod of every voter. */
     private int coordinatorsNeeded() {
         return group.status().voters().stream()
-                .map(voter -> StoreId.parse(voter.nodeId()).name())
-                .filter(name -> name.matches("coordinator-\\d{1,4}"))
-                .mapToInt(name -> Integer.parseInt(name.substring(name.indexOf('-') + 1)) + 1)
+                .mapToInt(GroupMembers::podsUpTo)
                 .max()
                 .orElse(0);
     }

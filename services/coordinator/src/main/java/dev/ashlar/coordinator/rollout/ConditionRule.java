@@ -12,7 +12,8 @@ import dev.ashlar.coordinator.rollout.probe.KeysProbe.Keys;
  * Decides the {@link Condition} during one leadership, without I/O. The first rule that applies wins:
  *
  * <ol>
- *   <li>Too few replicas in a StatefulSet are degraded at once, while the safe stop still keeps the quorum.
+ *   <li>Too few stores are degraded at once, while the safe stop still keeps the quorum. Surplus coordinators are
+ *       degraded if they still vote after {@link #GRACE_MS}.
  *   <li>A cluster without shards is starting, or waits for its restore. It has the time limits of an outage.
  *   <li>A shard without a quorum is degraded after {@link #GRACE_MS}. A start gets up to {@link #START_MS_MAX}.
  *   <li>The cluster serves once a store has confirmed that the keys are open.
@@ -56,12 +57,15 @@ final class ConditionRule {
     private long outageSinceMs;
     /** When the facts last decided the condition. */
     private long decidedMs;
+    /** When no voter of the coordinators was last surplus. */
+    private long withoutSurplusMs;
 
     ConditionRule(Condition inherited, long nowMs) {
         // A report of Faults does not tell whether the cluster has served.
         boolean isOfFaults = inherited.cause() == Cause.POD_FAILING || inherited.cause() == Cause.CERTIFICATE;
         last = isOfFaults ? Condition.STARTING : inherited;
         decidedMs = nowMs;
+        withoutSurplusMs = inherited.cause() == Cause.TOO_FEW_COORDINATORS ? nowMs - GRACE_MS : nowMs;
     }
 
     Condition last() {
@@ -80,7 +84,7 @@ final class ConditionRule {
             outageSinceMs = nowMs;
         }
         hadOutage = hasOutage;
-        Optional<Condition> decided = tooFewPods(facts)
+        Optional<Condition> decided = tooFewPods(facts, nowMs)
                 .or(() -> ofSeeding(facts.seeding()))
                 .or(() -> hasOutage ? starting(facts, nowMs) : ofKeys(facts.keys()));
         if (decided.isPresent()) {
@@ -97,7 +101,11 @@ final class ConditionRule {
         return last;
     }
 
-    private static Optional<Condition> tooFewPods(Facts facts) {
+    private Optional<Condition> tooFewPods(Facts facts, long nowMs) {
+        Replicas coordinators = facts.coordinators();
+        if (coordinators.wanted() >= coordinators.needed()) {
+            withoutSurplusMs = nowMs;
+        }
         Replicas stores = facts.stores();
         if (stores.wanted() < stores.needed()) {
             return Optional.of(new Condition(
@@ -106,13 +114,12 @@ final class ConditionRule {
                             + stores.needed() + " stores. Set its replicas to " + stores.needed() + " or more now:"
                             + " a store that a quorum needs delays its stop only for minutes."));
         }
-        Replicas coordinators = facts.coordinators();
-        if (coordinators.wanted() < coordinators.needed()) {
+        if (nowMs - withoutSurplusMs >= GRACE_MS) {
             return Optional.of(new Condition(
                     Cause.TOO_FEW_COORDINATORS,
                     "The StatefulSet coordinator is scaled to " + coordinators.wanted() + ", but the voters of the"
-                            + " group need " + coordinators.needed() + " pods. Coordinators can be added, but not"
-                            + " removed. Set its replicas to " + coordinators.needed() + " again."));
+                            + " group need " + coordinators.needed() + " pods. A voter is removed only while most of the others are healthy. Cure"
+                            + " what `ashlar status` names, or set the replicas to " + coordinators.needed() + " again."));
         }
         return Optional.empty();
     }

@@ -13,7 +13,8 @@ import dev.ashlar.coordinator.stop.StoreStop.Question;
  *   <li>Another coordinator counts towards the majority when it responds, is a healthy voter
  *       ({@link VoterHealth}), and has not been allowed to stop itself. {@link StopQuorum} has the exception.
  *   <li>A group of one or two never has a majority without each of its members, so its members stop at once. Two
- *       voters wait if more are configured: a group of three passes through that state when it replaces a disk.
+ *       voters wait if another number is configured: a group of three passes through that state when it replaces a disk,
+ *       and when it shrinks to one.
  *   <li>A leader that has led for less than {@link Stops#COORDINATOR_STOPS_MS} does not know which stops the leader
  *       before it allowed, so it refuses.
  *   <li>A coordinator also stops at once when all stores are gone: the whole cluster is shutting down, and no store
@@ -43,7 +44,7 @@ public final class CoordinatorStop {
             return List.of();
         }
         if (voters + seen.joining().size() <= 2) {
-            return voters == 2 && seen.configured() > 2
+            return voters == 2 && seen.configured() != 2
                     ? List.of("the coordinators have 2 voters, and wait until they have " + seen.configured())
                     : List.of();
         }

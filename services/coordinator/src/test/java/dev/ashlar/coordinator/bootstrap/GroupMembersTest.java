@@ -83,16 +83,45 @@ class GroupMembersTest {
         assertThat(decide(40, voters, learner, matched, answers)).isEqualTo(expected);
     }
 
+    /** The coordinators a to e have the ordinals 0 to 4. The first voter leads, {@code <} is stopping, and {@code ^} was the third founding member. */
+    @ParameterizedTest(name = "{0} wanted, voters {1}, learner {2}, answers {3}: {4}")
+    @CsvSource({
+        "3, a1 b1 c1 d1 e1, '', a1 b1 c1 d1 e1,  remove e1",
+        "3, a1 b1 c1 d1 e1, '', a1 b1 c1,        remove e1",
+        "3, a1 b1 c1 d1 e1, '', a1 b1 ? ? e1,    remove d1", // e1 is still needed
+        "3, a1 b1 c1 d1,    '', a1 b1 c1 d1 e1+, remove d1",
+        "3, a1 b1 c1,       '', a1 b1 c1 d1+,    ''",
+        "3, a1 b1 c1,       d1, a1 b1 c1 d1+,    remove d1",
+        "1, a1 b1,          '', a1 b1,           remove b1",
+        "2, a1 b1 c1,       '', a1 ? c1,         ''",
+        "2, a1 b1 c1,       '', a1 b1# c1,       ''",
+        "2, a1 b1 c1,       '', a1 b2+ c1,       add b2",
+        "2, c1 a1 b1,       '', a1~ b1 c1,       hand over to b1",
+        "1, c1 a1 b1,       '', ? b1 c1,         ''",
+        // A removed member returns with its disk.
+        "3, a1 b1,          '', a1 b1 c1^,       add 3",
+        "3, a1 b1,          '', a1 b1 c1+,       add c1",
+        "3, a1 b1,          '', a1 b1 c1<+,      ''",
+        "3, a1 b1 c2,       '', a1 b1 c1^,       ''",
+    })
+    void followsTheStatefulSet(int wanted, String voters, String learner, String answers, String expected) {
+        assertThat(decide(COMMITTED, voters, learner, COMMITTED, answers, Optional.of(wanted))).isEqualTo(expected);
+    }
+
     private static String decide(long committed, String voters, String learner, long matched, String answers) {
+        return decide(committed, voters, learner, matched, answers, Optional.empty());
+    }
+
+    private static String decide(long committed, String voters, String learner, long matched, String answers, Optional<Integer> wanted) {
         Map<Member, Long> matches = new HashMap<>();
         List<Member> learners = members(learner);
         learners.forEach(member -> matches.put(member, matched));
         GroupStatus status = new GroupStatus(
                 0,
-                members("a1").getFirst(),
+                members(voters).getFirst(),
                 GroupStatus.Role.LEADER,
                 3,
-                Optional.of(members("a1").getFirst()),
+                Optional.of(members(voters).getFirst()),
                 committed,
                 committed,
                 committed,
@@ -108,11 +137,12 @@ class GroupMembersTest {
                         answers.contains(word(member) + "~") ? 4_000 : 0,
                         answers.contains(word(member) + "_") ? 4_000 : 0))
                 .toList();
-        return GroupMembers.decide(CLUSTER, status, progress, answers(answers))
+        return GroupMembers.decide(CLUSTER, status, progress, answers(answers), wanted)
                 .map(change -> switch (change) {
                     case GroupMembers.Change.AddLearner add -> "add " + word(add.member());
                     case GroupMembers.Change.Promote promote -> "promote " + word(promote.member());
                     case GroupMembers.Change.Remove remove -> "remove " + word(remove.member());
+                    case GroupMembers.Change.HandOver handOver -> "hand over to " + word(handOver.member());
                 })
                 .orElse("");
     }
@@ -134,10 +164,10 @@ class GroupMembersTest {
                 "",
                 "",
                 word.endsWith("!") ? "another" : CLUSTER,
-                List.of("a.0000000000000001"),
+                word.contains("^") ? members("a1 b1 " + word).stream().map(Member::nodeId).toList() : List.of("a.0000000000000001"),
                 1,
                 word.endsWith("+") || word.endsWith("!") ? replica(word) : 0,
-                new ProcessReport("", 1, "serving", "", "", alarms(word), List.of(), "", ""),
+                new ProcessReport("", 1, word.contains("<") ? "stopping" : "serving", "", "", alarms(word), List.of(), "", ""),
                 List.of());
     }
 
@@ -164,7 +194,7 @@ class GroupMembersTest {
     }
 
     private static StoreId parse(String word) {
-        return id(word.substring(0, 1), Integer.parseInt(word.substring(1, 2)));
+        return id("coordinator-" + (word.charAt(0) - 'a'), Integer.parseInt(word.substring(1, 2)));
     }
 
     private static String word(Member member) {

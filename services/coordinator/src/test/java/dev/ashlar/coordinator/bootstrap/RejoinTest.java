@@ -3,6 +3,7 @@ package dev.ashlar.coordinator.bootstrap;
 import java.util.List;
 import java.util.Optional;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -48,6 +49,14 @@ class RejoinTest {
                 answer("c", Phase.SERVING, FORMATION.clusterId(), alarmOfC));
 
         assertThat(Rejoin.mayExit("b", FORMATION, 3, answers)).isEqualTo(exits);
+    }
+
+    @Test
+    void aGroupThatHasShrunkNeedsOnlyItsPresentMajority() {
+        Formation ofFive = new Formation(FORMATION.clusterId(), List.of("a", "b", "c", "d", "e"));
+        List<Answer> answers = List.of(answer("b", Phase.SERVING, ofFive.clusterId()), answer("c", Phase.SERVING, ofFive.clusterId()));
+
+        assertThat(Rejoin.isSafe("a", ofFive, 3, answers)).isTrue();
     }
 
     private static Answer answer(String name, Phase phase, String cluster, String... alarms) {

@@ -119,11 +119,11 @@ class ConditionRuleTest {
 
     @ParameterizedTest
     @CsvSource({
-        "1, 3, too_few_stores, replicas to 3",
-        "2, 3, too_few_stores, replicas to 3",
-        "5, 5, too_few_coordinators, replicas to 5"
+        "1, 3, 0,     too_few_stores, replicas to 3",
+        "2, 3, 0,     too_few_stores, replicas to 3",
+        "5, 5, 20000, too_few_coordinators, replicas to 5"
     })
-    void tooFewPodsAreDegradedAtOnceAndUntilTheCure(int stores, int voters, String code, String cure) {
+    void tooFewPodsAreDegradedUntilTheCure(int stores, int voters, long graceMs, String code, String cure) {
         Facts scaled = new Facts(
                 new Replicas(stores, 3),
                 new Replicas(3, voters),
@@ -133,6 +133,10 @@ class ConditionRuleTest {
                 false,
                 Keys.OPEN);
 
+        if (graceMs > 0) {
+            assertThat(after(graceMs - 1_000, scaled)).isEqualTo(Condition.SERVING);
+            nowMs += 1_000;
+        }
         Condition condition = after(0, scaled);
 
         assertThat(condition.health()).isEqualTo("degraded");

@@ -5,6 +5,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.coordinator.membership.VoterHealth;
@@ -87,18 +89,14 @@ class CoordinatorStopTest {
         assertThat(ask(two, "coordinator-0")).isEmpty();
     }
 
-    /** The third has disappeared before its promotion. */
-    @Test
-    void twoVotersWaitIfMoreAreConfigured() {
-        CoordinatorsSeen two =
-                new CoordinatorsSeen("coordinator-0", THREE.subList(0, 2), List.of(), List.of(), Map.of(), 3);
+    /** The third has disappeared before its promotion, or the second is about to be removed. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 1})
+    void twoVotersWaitIfAnotherNumberIsConfigured(int configured) {
+        CoordinatorsSeen two = new CoordinatorsSeen("coordinator-0", THREE.subList(0, 2), List.of(), List.of(), Map.of(), configured);
 
-        assertThat(keepAsking(two, "coordinator-1"))
-                .containsExactly("the coordinators have 2 voters, and wait until they have 3");
-        assertThat(stops.coordinatorStop(two, LED_MS, true, "coordinator-1", true, NOW)
-                        .reasons())
-                .as("without stores")
-                .isEmpty();
+        assertThat(keepAsking(two, "coordinator-1")).containsExactly("the coordinators have 2 voters, and wait until they have " + configured);
+        assertThat(stops.coordinatorStop(two, LED_MS, true, "coordinator-1", true, NOW).reasons()).as("without stores").isEmpty();
     }
 
     /** The replacement of a disk removes the lost voter before it promotes the new one. */

@@ -73,7 +73,8 @@ public final class OwnStatefulSet {
         return replicas(set, true);
     }
 
-    private Optional<Integer> replicas(String set, boolean readsNamespace) throws IOException, InterruptedException {
+    /** Like {@link #replicas(String)}, for a pod whose Role need not permit it to read its namespace. */
+    public Optional<Integer> replicas(String set, boolean readsNamespace) throws IOException, InterruptedException {
         if (!KubernetesApi.isAvailable(environment, account)) {
             return Optional.empty();
         }
