@@ -10,9 +10,9 @@ image:
 
 # Whether requests need a token of the Secret ashlar-auth. The processes use that Secret in either case.
 auth: true
-# Whether the chart makes that Secret unless it exists. Only `helm install` and `helm upgrade` can look it up: where
-# Argo CD renders the chart, set false and use gitops/components/auth/make-tokens.
-makeTokens: true
+# A Job creates the Secrets ashlar-auth and ashlar-tls if they are missing, and never changes one. Set false if your own
+# tools make them (docs/operations/overlay.md#secrets).
+createSecrets: true
 
 logins:
   # Pods and people log in as themselves (docs/operations/security.md). Needs `auth`.
@@ -121,7 +121,8 @@ tls:
   # TLS on all ports, with the Secret ashlar-tls. Change it in a running cluster only together with `stopped`.
   enabled: true
   certManager:
-    # cert-manager makes a CA and that Secret. Without it, use gitops/components/tls/make-certificates.
+    # cert-manager makes a CA and that Secret. Without it, renew the certificate each year with
+    # gitops/components/tls/make-certificates.
     enabled: false
     # Further names of the certificate, such as that of a load balancer.
     dnsNames: []

@@ -1,12 +1,12 @@
 {{- /* Combinations of values that values.schema.json cannot refuse with a clear message. */}}
 {{- $backup := .Values.backup | default dict }}
-{{- if or (not $backup.s3Secret) (hasKey $backup "s3") }}
+{{- if or (not $backup.s3Secret) (hasKey $backup "s3") (hasKey .Values "makeTokens") }}
 {{- fail `choose where the backups go. Nothing was changed.
 
   backup.s3Secret=NAME   copies them to the bucket that this Secret names (docs/operations/backup.md)
   backup.s3Secret=none   keeps them only in a claim, where they are lost with the namespace
 
-It replaces backup.s3: remove that, and do not use --reuse-values.
+It replaces backup.s3, and createSecrets replaces makeTokens: remove those two, and do not use --reuse-values.
 A release of 0.7.0 or earlier keeps its behaviour and its disk size with these values. Add those that yours do not set:
 
   store: {storage: 1Gi}

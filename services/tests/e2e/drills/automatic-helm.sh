@@ -11,8 +11,7 @@ helm_apply() { # [ARGUMENTS]
     --set "rollout.soak=$drill_soak,rollout.thresholds=$drill_thresholds" "$@" > "$work/helm.out" 2>&1 ||
     die "helm: $(tail -3 "$work/helm.out")"
 }
-make_release_certificate
-helm_apply --wait
+helm_apply --create-namespace --wait
 connect_to_release
 eventually 120 "first write" put "$(service_url)" drill/helm kept
 

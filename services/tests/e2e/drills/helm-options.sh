@@ -20,7 +20,8 @@ team() { # CALL BODY EXPECTED: of etcd's JSON gateway in the keyspace
   [[ $response == 200*"$3"* ]] || { echo "$response"; return 1; }
 }
 
-make_release_certificate
+k create namespace "$namespace" > /dev/null
+change_secret tls/make-certificates # the Job leaves this Secret alone
 with_options "store.tag=$old"
 connect_to_release
 eventually 120 "first write" put "$(service_url)" drill/options kept

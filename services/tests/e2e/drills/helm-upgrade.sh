@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154 # sourced by ../run
 # The chart and images of the last release, with the values of the install guide, follow "With Helm" in
-# docs/operations/upgrade.md under load: an upgrade, and its rollback. The old values are refused until they state what
-# they had by default. No request fails, and the tokens and claims stay.
+# docs/operations/upgrade.md under load: an upgrade, and the way back. The old values are refused until they state what
+# they had by default. No request fails, the tokens and claims stay, and a revoked token stays revoked.
 released=94feb822
 helm_up || { not_run "there is no Helm here (HELM)"; return 0; }
 client_up
@@ -34,6 +34,8 @@ all_pods_run $released
 secret=$(admin_secret) claims=$(claim_uids)
 feed_client 'cat > /tmp/curlrc' <<< "header = \"Authorization: Bearer $secret\""
 eventually 120 "first write" put "$(service_url)" drill/helm-upgrade kept
+change_secret auth/make-tokens leaver:admin
+helm_says upgrade ashlar "$work/released.tgz" -f "$work/values.yaml" # its revision has that token
 load_start helm-upgrade
 
 # The images of this version are in the registry already.
@@ -53,14 +55,18 @@ helm_says "${upgrade[@]}" -f "$work/kept.yaml" -f "$work/values.yaml" --set back
 all_pods_run "$built_version"
 seen "all pods run $built_version $(ms_since "$began") after helm upgrade"
 
+kn wait --for=condition=Complete jobs -l app.kubernetes.io/name=store-secrets --timeout=120s > /dev/null || die "the Job for Secrets has failed"
+change_secret auth/make-tokens --remove leaver
+
 began=$(now_ms)
-helm_says rollback ashlar
+helm_says upgrade ashlar "$work/released.tgz" -f "$work/values.yaml"
 all_pods_run $released
-seen "all pods run $released again $(ms_since "$began") after helm rollback"
+seen "all pods run $released again $(ms_since "$began") after the way back"
 
 load_clean helm-upgrade
 reads "$(service_url)" drill/helm-upgrade kept || die "the key from before the upgrade is missing"
 [ "$(admin_secret)" = "$secret" ] || die "Helm has made other tokens"
+[[ $(release_secret ashlar-auth tokens.json) != *leaver* ]] || die "the way back has revived a token"
 [ "$(claim_uids)" = "$claims" ] || die "Helm has replaced a claim"
 
 helm_says uninstall ashlar

@@ -1,5 +1,5 @@
-# The Helm chart with its defaults: `helm install` brings up a cluster with tokens, TLS and backups. `helm upgrade` changes its version under
-# load, and no request fails. After `helm uninstall` the claims are there, and a new
+# The Helm chart with its defaults: one `helm install` brings up a cluster with tokens, TLS and backups. `helm upgrade` changes its version under
+# load, and no request fails. A rollback revives no token, and a renewal keeps the CA. After `helm uninstall` the claims are there, and a new
 # installation has all data. Argo CD takes over at the end.
 helm_up || { not_run "there is no Helm here (HELM)"; return 0; }
 client_up
@@ -21,15 +21,24 @@ helm_run() { # COMMAND TAG [ARGUMENTS]
 secret_files() { kn get secrets ashlar-{auth,tls} -o 'jsonpath={.items[*].data}' | not_empty Secrets; }
 
 began=$(now_ms)
-make_release_certificate
-helm_run install "$old"
+helm_run install "$old" --create-namespace
 connect_to_release
 eventually 120 "first write" put "$(service_url)" drill/helm kept
 seen "a write is acknowledged $(ms_since "$began") after helm install"
 [ "$(in_client "curl -s --cacert /tmp/ca.crt -o /dev/null -w '%{http_code}' $(service_url)/v1/kv/drill/helm")" = 401 ] || die "a request without a token was answered"
 back_up_now backup-helm
 kn delete job backup-helm > /dev/null
+
+change_secret auth/make-tokens leaver:admin
+helm_run upgrade "$old"
+authority=$(release_secret ashlar-tls ca.crt)
+change_secret auth/make-tokens --remove leaver
+change_secret tls/make-certificates
+[ "$(release_secret ashlar-tls ca.crt)" = "$authority" ] || die "the renewal has replaced the CA"
 secrets=$(secret_files)
+"$HELM" rollback ashlar -n "$namespace" > /dev/null
+[ "$(secret_files)" = "$secrets" ] || die "the rollback has changed a Secret"
+seen "a rollback leaves a revoked token and a renewed certificate as they are"
 
 load_start helm
 began=$(now_ms)

@@ -10,16 +10,20 @@ helm_up() {
 
 release_secret() { kn get secret "$1" -o "jsonpath={.data.${2//./\\.}}" | base64 -d; } # SECRET KEY
 
-# The step of the guide that gives a release its certificate.
-make_release_certificate() {
-  k create namespace "$namespace" > /dev/null
-  NAMESPACE=$namespace gitops/components/tls/make-certificates "$work/helm-tls" 2> /dev/null | sh > /dev/null
-}
-
-# Gives the client pod the release's token and CA.
+# Gives the client pod the token and the CA that the chart's Job has made.
 connect_to_release() {
+  eventually 180 "the Job has made the Secrets" kn get secret ashlar-auth ashlar-tls
   release_secret ashlar-tls ca.crt | feed_client 'cat > /tmp/ca.crt'
   printf '%s\n' 'cacert = /tmp/ca.crt' "header = \"Authorization: Bearer $(release_secret ashlar-auth admin-token)\"" |
     feed_client 'cat > /tmp/curlrc'
   service_scheme=https
+}
+
+# Runs a script of gitops/components on the release's Secrets, with a folder that has never seen them.
+change_secret() { # SCRIPT [OPTION] [ARGUMENT...]
+  local script=$1 option=()
+  shift
+  [[ ${1:-} != --* ]] || { option=("$1"); shift; }
+  NAMESPACE=$namespace "gitops/components/$script" "${option[@]}" "$(mktemp -d "$work/copy.XXXXXX")" "$@" 2> "$work/changed" |
+    sh > /dev/null || die "$script has failed: $(tail -n 1 "$work/changed")"
 }

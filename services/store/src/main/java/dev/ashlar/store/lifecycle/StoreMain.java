@@ -18,12 +18,14 @@ import dev.ashlar.node.log.ConsoleLog;
 import dev.ashlar.node.stop.BeforeShutdown;
 import dev.ashlar.store.backup.CheckpointConversion;
 import dev.ashlar.store.backup.RecoverCommand;
+import dev.ashlar.store.secrets.SecretsJob;
 
 /**
  * Entry point of the store process. The API and the health checks answer from the start; {@link StoreNode} does the
  * rest.
  *
- * <p>With the argument {@code recover} the process runs {@link RecoverCommand} instead of a store.
+ * <p>With the argument {@code recover} the process runs {@link RecoverCommand} instead of a store, and with
+ * {@code secrets} it runs {@link SecretsJob}.
  *
  * <p>Leaderships move away before the framework shuts down, since the API must still answer in the meantime.
  */
@@ -49,6 +51,10 @@ public class StoreMain implements QuarkusApplication {
                     : RecoverCommand.run(args, System.getenv(), System.out, System.err, report);
             report.writeTo(JobReport.TERMINATION_LOG);
             System.exit(exitCode);
+        }
+        if (SecretsJob.isAsked(args)) {
+            JobCommand.quietLogs();
+            System.exit(SecretsJob.run(args, System.getenv(), System.out));
         }
         ConnectionGuard.install();
         ApiProperties.of(System.getenv()).forEach(System::setProperty);

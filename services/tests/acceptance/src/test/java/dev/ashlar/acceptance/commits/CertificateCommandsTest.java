@@ -48,6 +48,17 @@ class CertificateCommandsTest {
     }
 
     @Test
+    void theKeyThatTheChartHasSavedRenewsInAnyFolderUntilItsAuthorityIsReplaced() throws Exception {
+        store.ok("mkdir cluster/ashlar-authority && cp saved/ca.key cluster/ashlar-authority/tls.key");
+
+        store.ok("make-certificates empty | sh");
+
+        assertThat(store.read(SECRET + "ca.crt")).isEqualTo(authority);
+        assertVerified("");
+        store.ok("for step in 1 2 3; do " + ROTATE + "empty | sh || exit; done; [ ! -e cluster/ashlar-authority ]");
+    }
+
+    @Test
     void eachStepOfAReplacementIsRepeatedUntilItReachesTheSecret() throws Exception {
         for (int step = 1; step <= 3; step++) {
             assertThat(store.ok(ROTATE + "saved > /dev/null")).contains("step " + step);

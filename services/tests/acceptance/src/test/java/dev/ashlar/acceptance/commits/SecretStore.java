@@ -36,6 +36,7 @@ record SecretStore(Path directory) {
                 printf $((version + 1)) > cluster/$5/resourceVersion
                 sed 's/.*"data"://' "$9" | tr -d '{}"' | tr , '\\n' |
                   while IFS=: read -r file data; do base64 -d <<< "$data" > cluster/$5/$file; done ;;
+              delete) rm -rf cluster/$5 ;;
               *) exit 1 ;;
             esac
             """;

@@ -73,7 +73,8 @@ class ChartTest {
             strings = {
                 "{}",
                 "{backup: {enabled: true, s3: {enabled: true}}, makeTokens: false}",
-                "{backup: {s3Secret: none, s3: {enabled: true}}}"
+                "{backup: {s3Secret: none, s3: {enabled: true}}}",
+                "{backup: {s3Secret: none}, makeTokens: false}"
             })
     void valuesOfTheLastReleaseFailWithThoseThatKeepItsBehaviour(String values) throws Exception {
         baseValues = "{}";
@@ -81,9 +82,9 @@ class ChartTest {
         Ended ended = Programs.run(directory, Map.of(), template(values).toArray(String[]::new));
 
         assertThat(ended.code()).isEqualTo(1);
-        assertThat(ended.text()).contains("backup.s3Secret=NAME", "backup.s3Secret=none");
+        assertThat(ended.text()).contains("backup.s3Secret=NAME", "backup.s3Secret=none", "createSecrets");
         String advised = ended.text().replaceAll("(?s).*do not set:\n\n|\n\nUse --debug.*", "");
-        assertSame(helm(advised, "{backup: {s3Secret: none}}"), helm(BARE));
+        assertThat(helm(advised, "{backup: {s3Secret: none}}")).isEqualTo(helm(BARE));
     }
 
     /** A copy of the chart takes the running stores from the values, in place of the API server. */
@@ -109,6 +110,26 @@ class ChartTest {
 
         assertThat(ended.code()).as(ended.text()).isEqualTo(reason.isEmpty() ? 0 : 1);
         assertThat(ended.text()).contains(reason);
+    }
+
+    /** Regression: under Argo CD each rendering had new tokens, and a rollback brought revoked ones back. */
+    @Test
+    void aJobCreatesTheSecretsAndCanChangeNone() throws Exception {
+        String values = "{tls: {enabled: true}, clusterDomain: example.org}";
+
+        Rendering rendered = helm(values);
+
+        assertThat(rendered).isEqualTo(helm(values));
+        assertThat(rendered.objects()).map(Rendering::id).noneMatch(id -> id.startsWith("Secret/"));
+        assertThat(rendered.only("Job").findValue("args"))
+                .map(JsonNode::asText)
+                .containsExactly("secrets", "--tls", "example.org");
+        assertThat(rendered.only("Role/secrets").findValues("verbs")).hasToString("[[\"get\"], [\"create\"]]");
+        JsonNode withCertManager =
+                helm(values, "{tls: {certManager: {enabled: true}}}").only("Job");
+        assertThat(withCertManager.findValue("args")).map(JsonNode::asText).containsExactly("secrets");
+        assertThat(Rendering.id(withCertManager)).isNotEqualTo(Rendering.id(rendered.only("Job")));
+        assertThat(helm("{createSecrets: false}").objects()).noneMatch(ChartTest::createsSecrets);
     }
 
     @Test
@@ -364,7 +385,7 @@ class ChartTest {
         String released = """
                 image: {registry: docker.io/you, prefix: ashlar-, tag: null, pullSecret: login}
                 auth: false
-                makeTokens: true
+                createSecrets: true
                 backup: {s3Secret: none}
                 store: {replicas: 2, storage: null}
                 coordinator: {replicas: null, storage: 3Gi, env: {ASHLAR_SHARDS: 6}}
@@ -380,9 +401,7 @@ class ChartTest {
                 .containsAllEntriesOf(Map.of(
                         "ASHLAR_AUTH", "off", "ASHLAR_SHARDS", "6", "ASHLAR_EXPECT", "3", "ASHLAR_EXPECT_STORES", "2"));
         assertThat(rendered.only("ServiceAccount/store").toString()).contains("login");
-        assertThat(rendered.only("Secret").get("stringData").fieldNames())
-                .toIterable()
-                .contains("admin-token", "backup-token", "peer-token", "tokens.json");
+        assertThat(rendered.only("Job").toString()).contains("docker.io/you/ashlar-store", "login");
 
         chart = directory.resolve("gitops/helm");
         Files.writeString(chart.resolve("values.yaml"), released);
@@ -393,9 +412,10 @@ class ChartTest {
     @Test
     void theNotesNameWhatTheUserMustStillDo() throws Exception {
         assertThat(notes("{coordinator: {replicas: 2}}")).contains("even number of coordinators");
-        assertThat(notes("{tls: {enabled: true}}")).contains("admin-token", "make-certificates");
-        assertThat(notes("{makeTokens: false}")).contains("make-tokens");
-        assertThat(notes("{}")).contains("Ashlar starts").doesNotContain("even number", "The pods wait");
+        assertThat(notes("{tls: {enabled: true}}")).contains("admin-token", "Renew it within a year");
+        assertThat(notes("{tls: {enabled: true}, createSecrets: false}"))
+                .contains("until you have created the Secret ashlar-auth, and ashlar-tls");
+        assertThat(notes("{}")).contains("Ashlar starts").doesNotContain("even number", "Renew");
     }
 
     @Test
@@ -567,7 +587,7 @@ class ChartTest {
         theirs.forEach((id, object) -> assertThat((Object) ours.get(id)).as(id).isEqualTo(object));
     }
 
-    /** The objects by id, without the chart's random tokens and Helm's annotation, with unordered lists sorted. */
+    /** The objects by id, without the chart's Job for Secrets and Helm's annotation, with unordered lists sorted. */
     private static Map<String, JsonNode> comparable(Rendering rendering) {
         Map<String, JsonNode> objects = new TreeMap<>();
         for (JsonNode object : rendering.objects()) {
@@ -583,8 +603,12 @@ class ChartTest {
             }
             assertThat(objects.put(Rendering.id(object), object)).isNull();
         }
-        objects.remove("Secret/ashlar-auth");
+        objects.values().removeIf(ChartTest::createsSecrets);
         return objects;
+    }
+
+    private static boolean createsSecrets(JsonNode object) {
+        return object.at("/metadata/name").asText().matches("secrets(-.*)?");
     }
 
     private static void sortByName(ArrayNode list) {
