@@ -51,7 +51,6 @@ import dev.ashlar.coordinator.membership.DiskMarks;
 import dev.ashlar.coordinator.rollout.ConditionLoop;
 import dev.ashlar.coordinator.rollout.InitLoop;
 import dev.ashlar.coordinator.rollout.RolloutLoop;
-import dev.ashlar.node.kubernetes.KubernetesApi;
 import dev.ashlar.coordinator.state.Intent;
 import dev.ashlar.coordinator.state.Presence;
 import dev.ashlar.coordinator.state.StoreRecord;
@@ -142,7 +141,8 @@ public class CoordinatorNode {
         this.json = json;
         this.access = access;
         this.wantedCount = new WantedCount(
-                new OwnStatefulSet(vertx, json, System.getenv(), KubernetesApi.account(System.getenv())), config.name());
+                new OwnStatefulSet(vertx, json, System.getenv(), KubernetesApi.account(System.getenv())),
+                config.name());
     }
 
     /**
@@ -360,7 +360,8 @@ public class CoordinatorNode {
     /** The number of coordinators that should vote: that of their StatefulSet, or else {@code ASHLAR_EXPECT}. */
     CompletionStage<Integer> configuredCount() {
         // An old number could let the second of two voters stop before its removal, which needs both.
-        CompletionStage<Void> read = members().size() == 2 ? wantedCount.refresh() : CompletableFuture.completedFuture(null);
+        CompletionStage<Void> read =
+                members().size() == 2 ? wantedCount.refresh() : CompletableFuture.completedFuture(null);
         return read.thenApply(_ -> wantedCount.poll().orElse(config.expect()));
     }
 

@@ -44,7 +44,8 @@ final class WantedCount {
     /** Completes when the number has been read again, or after {@link #WAIT_MS_MAX}. Never fails. */
     synchronized CompletableFuture<Void> refresh() {
         if (reading.isDone()) {
-            reading = CompletableFuture.runAsync(this::read, Thread.ofPlatform().daemon().name("wanted-count")::start);
+            reading = CompletableFuture.runAsync(
+                    this::read, Thread.ofPlatform().daemon().name("wanted-count")::start);
         }
         return reading.copy().completeOnTimeout(null, WAIT_MS_MAX, TimeUnit.MILLISECONDS);
     }

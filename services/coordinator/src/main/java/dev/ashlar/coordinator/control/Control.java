@@ -86,6 +86,7 @@ public final class Control {
     private volatile List<String> coordinatorsOfOldData = List.of();
     /** Empty while it is unknown. */
     private volatile boolean awaitsRestore;
+
     private volatile Optional<String> waitingObstacle = Optional.empty();
 
     private volatile Predicate<String> delaysPlacement = store -> false;
@@ -462,9 +463,9 @@ public final class Control {
 
     private boolean isPlacementDelayed(ClusterState state) {
         return state.presentStores().stream()
-                        .filter(store -> store.presence() == Presence.UP)
-                        .map(store -> store.id().name())
-                        .anyMatch(delaysPlacement);
+                .filter(store -> store.presence() == Presence.UP)
+                .map(store -> store.id().name())
+                .anyMatch(delaysPlacement);
     }
 
     /**

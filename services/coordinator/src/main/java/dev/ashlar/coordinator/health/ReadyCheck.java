@@ -31,9 +31,10 @@ public class ReadyCheck implements HealthCheck {
                 && node.running().filter(r -> r.control().awaitsData()).isPresent();
         return HealthCheckResponse.named("follows-a-leader")
                 .status(node.running()
-                        .filter(CaughtUp::isCaughtUp)
-                        .filter(CaughtUp::votes)
-                        .isPresent() && !awaitsData)
+                                .filter(CaughtUp::isCaughtUp)
+                                .filter(CaughtUp::votes)
+                                .isPresent()
+                        && !awaitsData)
                 .withData("awaits_data", awaitsData)
                 .withData("votes", node.running().filter(CaughtUp::votes).isPresent())
                 .withData(

@@ -157,7 +157,8 @@ public final class ConditionLoop {
         Facts facts =
                 facts(kubernetes, stores.get(), own.get(), seen, rule.get().last());
         Condition before = Condition.inherited(own.get());
-        Condition condition = faults(kubernetes, stores.get(), own.get()).over(rule.get().next(facts, seen.nowMs()), before);
+        Condition condition =
+                faults(kubernetes, stores.get(), own.get()).over(rule.get().next(facts, seen.nowMs()), before);
         condition = control.placementObstacle().map(InitJob::condition).orElse(condition);
         if (!condition.equals(before)) {
             LOG.infof("The cluster is %s. %s", condition.health(), condition.message());

@@ -118,8 +118,10 @@ final class ConditionRule {
             return Optional.of(new Condition(
                     Cause.TOO_FEW_COORDINATORS,
                     "The StatefulSet coordinator is scaled to " + coordinators.wanted() + ", but the voters of the"
-                            + " group need " + coordinators.needed() + " pods. A voter is removed only while most of the others are healthy. Cure"
-                            + " what `ashlar status` names, or set the replicas to " + coordinators.needed() + " again."));
+                            + " group need " + coordinators.needed()
+                            + " pods. A voter is removed only while most of the others are healthy. Cure"
+                            + " what `ashlar status` names, or set the replicas to " + coordinators.needed()
+                            + " again."));
         }
         return Optional.empty();
     }

@@ -30,13 +30,15 @@ final class InitJob {
                {"action": "FailJob", "onExitCodes": {"containerName": "init", "operator": "In", "values": [3]}},
                {"action": "Ignore", "onPodConditions": [{"type": "DisruptionTarget", "status": "True"}]}]}}""";
 
-    private static final String HAS_BACKUPS = "The disks are empty, but there are backups, so the cluster serves nothing until"
-            + " you decide. Run `rollout restore` to get the data back, or `rollout wipe` to start empty. For Helm, see"
-            + " docs/operations/restore.md#a-cluster-that-has-lost-its-data.";
+    private static final String HAS_BACKUPS =
+            "The disks are empty, but there are backups, so the cluster serves nothing until"
+                    + " you decide. Run `rollout restore` to get the data back, or `rollout wipe` to start empty. For Helm, see"
+                    + " docs/operations/restore.md#a-cluster-that-has-lost-its-data.";
 
-    private static final String CANNOT_CHECK = "The new cluster serves nothing, since the Job init could not check the claim"
-            + " backup and the bucket for backups. See that Job's log and events, and correct the Secret ashlar-s3 or"
-            + " the claim. The Job is repeated every minute.";
+    private static final String CANNOT_CHECK =
+            "The new cluster serves nothing, since the Job init could not check the claim"
+                    + " backup and the bucket for backups. See that Job's log and events, and correct the Secret ashlar-s3 or"
+                    + " the claim. The Job is repeated every minute.";
 
     /** The result of the last Job, which holds while the next one runs. */
     private Optional<String> failure = Optional.empty();
@@ -53,19 +55,22 @@ final class InitJob {
         }
         Optional<JsonNode> job = resources.get(path);
         if (job.isEmpty()) {
-            resources.apply(path, from(cronJob.get(), (ObjectNode) resources.json().readTree(LIMITS)));
+            resources.apply(
+                    path, from(cronJob.get(), (ObjectNode) resources.json().readTree(LIMITS)));
             return failure;
         }
         JsonNode failed = Resources.entry(job.get().at("/status/conditions"), "type", "Failed");
         if (failed.path("status").asText().equals("True")) {
-            failure = Optional.of(failed.path("reason").asText().equals("PodFailurePolicy") ? HAS_BACKUPS : CANNOT_CHECK);
+            failure =
+                    Optional.of(failed.path("reason").asText().equals("PodFailurePolicy") ? HAS_BACKUPS : CANNOT_CHECK);
         }
         return failure;
     }
 
     /** The condition of a cluster that keeps waiting for this reason. */
     static Condition condition(String obstacle) {
-        return new Condition(obstacle.equals(HAS_BACKUPS) ? Condition.Cause.DATA_LOST : Condition.Cause.INIT_FAILING, obstacle);
+        return new Condition(
+                obstacle.equals(HAS_BACKUPS) ? Condition.Cause.DATA_LOST : Condition.Cause.INIT_FAILING, obstacle);
     }
 
     private static JsonNode from(JsonNode cronJob, ObjectNode limits) throws IOException {
@@ -84,8 +89,16 @@ final class InitJob {
             // A wipe reads the newest backup, for the names of its keyspaces.
             job.withObject("/spec").put("activeDeadlineSeconds", WIPE_SECONDS_MAX);
             container.withArray("args").add("--replace=" + annotations.get(WIPE));
-            container.withArray("env").addObject().put("name", "ASHLAR_KEYSPACES_DIR").put("value", KEYSPACES_DIR);
-            container.withArray("volumeMounts").addObject().put("name", "declared").put("mountPath", KEYSPACES_DIR);
+            container
+                    .withArray("env")
+                    .addObject()
+                    .put("name", "ASHLAR_KEYSPACES_DIR")
+                    .put("value", KEYSPACES_DIR);
+            container
+                    .withArray("volumeMounts")
+                    .addObject()
+                    .put("name", "declared")
+                    .put("mountPath", KEYSPACES_DIR);
             pod.withArray("volumes")
                     .addObject()
                     .put("name", "declared")

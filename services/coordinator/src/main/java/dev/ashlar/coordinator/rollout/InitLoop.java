@@ -62,7 +62,9 @@ public final class InitLoop {
 
     private Optional<String> turn(InitJob job) throws InterruptedException {
         try (KubernetesApi api = new KubernetesApi(vertx, environment, KubernetesApi.account(environment))) {
-            return control.seeding() == SeedState.WAITING ? job.ensure(new Resources(api, json, "init")) : Optional.empty();
+            return control.seeding() == SeedState.WAITING
+                    ? job.ensure(new Resources(api, json, "init"))
+                    : Optional.empty();
         } catch (IOException | RuntimeException failed) {
             return Optional.of("The new cluster serves nothing, since the Job init cannot be started: "
                     + failed.getMessage() + ". The coordinator keeps trying.");

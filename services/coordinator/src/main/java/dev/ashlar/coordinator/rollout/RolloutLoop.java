@@ -57,8 +57,7 @@ public final class RolloutLoop {
     private long writtenMs;
     private long transferredMs;
 
-    private RolloutLoop(
-            Vertx vertx, Access access, ObjectMapper json, Control control, String clusterId) {
+    private RolloutLoop(Vertx vertx, Access access, ObjectMapper json, Control control, String clusterId) {
         this.control = control;
         this.vertx = vertx;
         this.json = json;
@@ -67,8 +66,7 @@ public final class RolloutLoop {
         this.transferredMs = control.nowMs();
     }
 
-    public static RolloutLoop start(
-            Vertx vertx, Access access, ObjectMapper json, Control control, String clusterId) {
+    public static RolloutLoop start(Vertx vertx, Access access, ObjectMapper json, Control control, String clusterId) {
         RolloutLoop loop = new RolloutLoop(vertx, access, json, control, clusterId);
         loop.awaitFirstRead();
         loop.thread.start();

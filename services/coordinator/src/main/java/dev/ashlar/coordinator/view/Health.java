@@ -123,8 +123,9 @@ public record Health(String word, List<String> problems) {
             case WAITING ->
                 new Health(
                         word,
-                        List.of("waiting for a restore: see the log of the Job restore or init, or run `ashlar restore`."
-                                + " Outside Kubernetes, remove ASHLAR_AWAIT_RESTORE to start empty"));
+                        List.of(
+                                "waiting for a restore: see the log of the Job restore or init, or run `ashlar restore`."
+                                        + " Outside Kubernetes, remove ASHLAR_AWAIT_RESTORE to start empty"));
             case RECEIVING, STAGED -> new Health(word, List.of("waiting for a restore: a store is being seeded"));
             case LOST ->
                 plus(List.of("a disk was lost before the restored data had a second replica: the cluster needs empty"

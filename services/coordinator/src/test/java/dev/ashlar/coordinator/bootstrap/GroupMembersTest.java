@@ -105,14 +105,16 @@ class GroupMembersTest {
         "3, a1 b1 c2,       '', a1 b1 c1^,       ''",
     })
     void followsTheStatefulSet(int wanted, String voters, String learner, String answers, String expected) {
-        assertThat(decide(COMMITTED, voters, learner, COMMITTED, answers, Optional.of(wanted))).isEqualTo(expected);
+        assertThat(decide(COMMITTED, voters, learner, COMMITTED, answers, Optional.of(wanted)))
+                .isEqualTo(expected);
     }
 
     private static String decide(long committed, String voters, String learner, long matched, String answers) {
         return decide(committed, voters, learner, matched, answers, Optional.empty());
     }
 
-    private static String decide(long committed, String voters, String learner, long matched, String answers, Optional<Integer> wanted) {
+    private static String decide(
+            long committed, String voters, String learner, long matched, String answers, Optional<Integer> wanted) {
         Map<Member, Long> matches = new HashMap<>();
         List<Member> learners = members(learner);
         learners.forEach(member -> matches.put(member, matched));
@@ -164,10 +166,13 @@ class GroupMembersTest {
                 "",
                 "",
                 word.endsWith("!") ? "another" : CLUSTER,
-                word.contains("^") ? members("a1 b1 " + word).stream().map(Member::nodeId).toList() : List.of("a.0000000000000001"),
+                word.contains("^")
+                        ? members("a1 b1 " + word).stream().map(Member::nodeId).toList()
+                        : List.of("a.0000000000000001"),
                 1,
                 word.endsWith("+") || word.endsWith("!") ? replica(word) : 0,
-                new ProcessReport("", 1, word.contains("<") ? "stopping" : "serving", "", "", alarms(word), List.of(), "", ""),
+                new ProcessReport(
+                        "", 1, word.contains("<") ? "stopping" : "serving", "", "", alarms(word), List.of(), "", ""),
                 List.of());
     }
 

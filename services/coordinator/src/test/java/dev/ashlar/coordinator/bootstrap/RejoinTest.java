@@ -54,7 +54,8 @@ class RejoinTest {
     @Test
     void aGroupThatHasShrunkNeedsOnlyItsPresentMajority() {
         Formation ofFive = new Formation(FORMATION.clusterId(), List.of("a", "b", "c", "d", "e"));
-        List<Answer> answers = List.of(answer("b", Phase.SERVING, ofFive.clusterId()), answer("c", Phase.SERVING, ofFive.clusterId()));
+        List<Answer> answers =
+                List.of(answer("b", Phase.SERVING, ofFive.clusterId()), answer("c", Phase.SERVING, ofFive.clusterId()));
 
         assertThat(Rejoin.isSafe("a", ofFive, 3, answers)).isTrue();
     }

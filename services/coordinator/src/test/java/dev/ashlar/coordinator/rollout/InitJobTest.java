@@ -50,7 +50,9 @@ class InitJobTest {
                 .singleElement()
                 .asString()
                 .startsWith("PATCH /apis/batch/v1/namespaces/n/jobs/init")
-                .contains("{\"name\":\"init\",\"args\":[\"init\",\"/backup\"],\"envFrom\":[\"own\"]}", "\"backoffLimit\":1");
+                .contains(
+                        "{\"name\":\"init\",\"args\":[\"init\",\"/backup\"],\"envFrom\":[\"own\"]}",
+                        "\"backoffLimit\":1");
     }
 
     @Test
@@ -59,7 +61,10 @@ class InitJobTest {
 
         job.ensure(api.resources);
 
-        assertThat(writes()).singleElement().asString().contains("--replace=old", "{\"name\":\"keyspaces\",\"optional\":true}");
+        assertThat(writes())
+                .singleElement()
+                .asString()
+                .contains("--replace=old", "{\"name\":\"keyspaces\",\"optional\":true}");
     }
 
     @ParameterizedTest
@@ -68,11 +73,13 @@ class InitJobTest {
         cronJob("\"ashlar.dev/init\": \"wanted\"");
         api.others.put("init", """
                 {"status": {"conditions": [{"type": "Failed", "status": "True", "reason": "%s"}]}}""".formatted(reason));
-        assertThat(job.ensure(api.resources).map(InitJob::condition).map(Condition::cause)).hasValue(cause);
+        assertThat(job.ensure(api.resources).map(InitJob::condition).map(Condition::cause))
+                .hasValue(cause);
 
         api.others.remove("init");
 
-        assertThat(job.ensure(api.resources).map(InitJob::condition).map(Condition::cause)).hasValue(cause);
+        assertThat(job.ensure(api.resources).map(InitJob::condition).map(Condition::cause))
+                .hasValue(cause);
         assertThat(writes()).hasSize(1);
     }
 
@@ -93,6 +100,8 @@ class InitJobTest {
     }
 
     private List<String> writes() {
-        return api.requests.stream().filter(request -> !request.startsWith("GET")).toList();
+        return api.requests.stream()
+                .filter(request -> !request.startsWith("GET"))
+                .toList();
     }
 }

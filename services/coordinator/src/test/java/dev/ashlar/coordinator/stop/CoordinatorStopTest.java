@@ -93,10 +93,15 @@ class CoordinatorStopTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 1})
     void twoVotersWaitIfAnotherNumberIsConfigured(int configured) {
-        CoordinatorsSeen two = new CoordinatorsSeen("coordinator-0", THREE.subList(0, 2), List.of(), List.of(), Map.of(), configured);
+        CoordinatorsSeen two =
+                new CoordinatorsSeen("coordinator-0", THREE.subList(0, 2), List.of(), List.of(), Map.of(), configured);
 
-        assertThat(keepAsking(two, "coordinator-1")).containsExactly("the coordinators have 2 voters, and wait until they have " + configured);
-        assertThat(stops.coordinatorStop(two, LED_MS, true, "coordinator-1", true, NOW).reasons()).as("without stores").isEmpty();
+        assertThat(keepAsking(two, "coordinator-1"))
+                .containsExactly("the coordinators have 2 voters, and wait until they have " + configured);
+        assertThat(stops.coordinatorStop(two, LED_MS, true, "coordinator-1", true, NOW)
+                        .reasons())
+                .as("without stores")
+                .isEmpty();
     }
 
     /** The replacement of a disk removes the lost voter before it promotes the new one. */

@@ -66,7 +66,8 @@ record Credential(X509Certificate certificate, PrivateKey key) {
     static Credential newAuthority() throws GeneralSecurityException {
         KeyPair keys = newKeys();
         X500Principal name = new X500Principal("CN=Ashlar authority");
-        byte[] hash = MessageDigest.getInstance("SHA-256").digest(keys.getPublic().getEncoded());
+        byte[] hash =
+                MessageDigest.getInstance("SHA-256").digest(keys.getPublic().getEncoded());
         byte[] extensions = der(
                 SEQUENCE,
                 hex(CRITICAL_IS_CA + CRITICAL_SIGNS_CERTIFICATES),

@@ -152,7 +152,8 @@ class SecretsJobTest {
         JsonObject data = new JsonObject();
         int status;
         if (exchange.getRequestMethod().equals("POST")) {
-            JsonObject sent = new JsonObject(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+            JsonObject sent =
+                    new JsonObject(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
             String name = sent.getJsonObject("metadata").getString("name");
             status = secrets.putIfAbsent(name, sent.getJsonObject("stringData")) == null ? 201 : 409;
         } else {
@@ -161,7 +162,8 @@ class SecretsJobTest {
             if (files != null) {
                 files.forEach(file -> data.put(
                         file.getKey(),
-                        Base64.getEncoder().encodeToString(file.getValue().toString().getBytes(UTF_8))));
+                        Base64.getEncoder()
+                                .encodeToString(file.getValue().toString().getBytes(UTF_8))));
             }
         }
         byte[] body = JsonObject.of("data", data).toBuffer().getBytes();

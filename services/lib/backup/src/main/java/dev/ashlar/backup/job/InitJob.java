@@ -83,7 +83,8 @@ final class InitJob {
         }
         System.out.println(
                 replaced.isPresent() && start.finish(Progress.inLog(System.out, "init"))
-                        ? "init: the cluster has started empty, in place of " + replaced.get() + ". No backup was deleted"
+                        ? "init: the cluster has started empty, in place of " + replaced.get()
+                                + ". No backup was deleted"
                         : "init: the cluster has formed already; nothing was changed");
         return 0;
     }

@@ -40,7 +40,11 @@ record SavedData(List<StoredBackup> backups, List<ArchiveTimeline> timelines) {
     Optional<String> lastWriter() {
         Stream<StoredBackup> archives = timelines.stream()
                 .map(timeline -> new StoredBackup(
-                        timeline.name(), timeline.clusterId(), timeline.lastChain().endMs(), false, 0));
+                        timeline.name(),
+                        timeline.clusterId(),
+                        timeline.lastChain().endMs(),
+                        false,
+                        0));
         return Stream.concat(backups.stream(), archives)
                 .min(StoredBackup.NEWEST_FIRST)
                 .map(newest -> newest.hasHeader() ? newest.clusterId() : newest.name());

@@ -41,8 +41,14 @@ class InitJobTest {
     @BeforeEach
     void start() throws IOException {
         store = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-        store.createContext("/v1/cluster", exchange -> FakeS3.send(
-                exchange, 200, state.equals("formed") ? "{\"cluster_id\":\"new\",\"shards\":[{}]}" : "{\"cluster_id\":\"new\"}"));
+        store.createContext(
+                "/v1/cluster",
+                exchange -> FakeS3.send(
+                        exchange,
+                        200,
+                        state.equals("formed")
+                                ? "{\"cluster_id\":\"new\",\"shards\":[{}]}"
+                                : "{\"cluster_id\":\"new\"}"));
         store.createContext("/v1/seed", exchange -> {
             if (!exchange.getRequestMethod().equals("GET")) {
                 changes.add(exchange.getRequestMethod());
@@ -50,7 +56,8 @@ class InitJobTest {
             FakeS3.send(exchange, 200, "{\"state\":\"" + state + "\"}");
         });
         store.start();
-        settings.put("ASHLAR_STORE_URL", "http://127.0.0.1:" + store.getAddress().getPort());
+        settings.put(
+                "ASHLAR_STORE_URL", "http://127.0.0.1:" + store.getAddress().getPort());
     }
 
     @AfterEach

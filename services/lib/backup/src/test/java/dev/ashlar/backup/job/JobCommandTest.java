@@ -19,15 +19,17 @@ class JobCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "restore /backup --prefix=a",
-        "restore /backup --keyspace=",
-        "restore /backup --keyspace=../a",
-        "restore /backup --keyspace=a --verify",
-        "restore /backup --verify=no",
-        "init /backup --replace",
-        "backup /backup --keyspace=a", "backup /backup --replace=a"
-    })
+    @ValueSource(
+            strings = {
+                "restore /backup --prefix=a",
+                "restore /backup --keyspace=",
+                "restore /backup --keyspace=../a",
+                "restore /backup --keyspace=a --verify",
+                "restore /backup --verify=no",
+                "init /backup --replace",
+                "backup /backup --keyspace=a",
+                "backup /backup --replace=a"
+            })
     void wrongOptionsRunNothing(String line) {
         assertThat(JobCommand.run(line.split(" ", -1), Map.of())).isEqualTo(2);
     }

@@ -34,7 +34,9 @@ class LostClusterTest {
             assertThat(job(target, "init")).isZero();
             target.awaitKeyTables();
             assertThat(job(target, "backup")).as("of an unused cluster").isZero();
-            assertThat(apis.etcdPut("default", "k", "v", 0)).as("below an etcd's").isLessThan(10);
+            assertThat(apis.etcdPut("default", "k", "v", 0))
+                    .as("below an etcd's")
+                    .isLessThan(10);
             long token = apis.lock("job");
             apis.http().send("PUT", "/v1/keyspaces/saved?quota_bytes=1000000", "");
             apis.etcdPut("saved", "k", "v", 0);
@@ -61,7 +63,8 @@ class LostClusterTest {
             for (String keyspace : List.of("default", "saved", "declared")) {
                 assertThat(apis.etcdPut(keyspace, "new", "v", 0)).as(keyspace).isGreaterThan(1_000_000);
             }
-            assertThat(apis.keyspaces().get("saved").path("quota_bytes").asLong()).isEqualTo(1_000_000);
+            assertThat(apis.keyspaces().get("saved").path("quota_bytes").asLong())
+                    .isEqualTo(1_000_000);
             assertThat(job(target, "init", "--replace=" + lost)).as("repeated").isZero();
             apis.http().send("GET", "/v1/kv/new", "").is(200);
             for (int night = 0; night < NIGHTS; night++) {

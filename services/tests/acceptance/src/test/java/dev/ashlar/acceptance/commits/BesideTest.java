@@ -49,8 +49,7 @@ class BesideTest {
         assertThat(copy.only("Certificate/ashlar-tls").findValue("dnsNames").toString())
                 .contains("store.copy.svc")
                 .doesNotContain(".kv");
-        assertThat(copy.only(STORES).toString())
-                .contains("9Gi", "r.example/ashlar/store:1.0.0", "\"replicas\":3");
+        assertThat(copy.only(STORES).toString()).contains("9Gi", "r.example/ashlar/store:1.0.0", "\"replicas\":3");
         assertThat(copy.toString()).contains("ASHLAR_AWAIT_RESTORE").doesNotContain("ashlar.dev/init");
         assertThat(copy.only(RESTORE).findValue("args")).map(JsonNode::asText).containsExactly("restore", "/backup");
         assertThat(variables(copy.only(RESTORE))).containsKey("ASHLAR_CA_FILE");

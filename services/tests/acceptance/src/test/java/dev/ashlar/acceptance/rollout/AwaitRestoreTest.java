@@ -43,7 +43,9 @@ class AwaitRestoreTest {
                 awaitProblem(cluster, "the Job init cannot be started");
                 api.setUnavailable(false);
                 awaitProblem(cluster, "waiting for a restore");
-                assertThat(api.get(JOB).isMissingNode()).as("a restore is listed").isTrue();
+                assertThat(api.get(JOB).isMissingNode())
+                        .as("a restore is listed")
+                        .isTrue();
 
                 api.merge(CRON_JOB, annotated("init", "wanted"));
                 assertThat(awaitContainer(cluster, api)).contains("[\"init\",\"/backup\"]", "\"own\"");

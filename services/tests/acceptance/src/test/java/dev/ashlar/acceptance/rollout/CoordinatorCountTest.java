@@ -26,12 +26,13 @@ class CoordinatorCountTest {
         Files.writeString(account.resolve("token"), "unused without TLS");
         try (FakeApiServer api = new FakeApiServer(account)) {
             scale(api, 3);
-            try (LocalCluster cluster = LocalCluster.start("coordinator-count", new ClusterSize(1, 3, 1), (name, environment) -> {
-                if (name.startsWith("coordinator")) {
-                    environment.putAll(api.environment());
-                    environment.put("ASHLAR_STOP_TIMEOUT_MS", "540000");
-                }
-            })) {
+            try (LocalCluster cluster =
+                    LocalCluster.start("coordinator-count", new ClusterSize(1, 3, 1), (name, environment) -> {
+                        if (name.startsWith("coordinator")) {
+                            environment.putAll(api.environment());
+                            environment.put("ASHLAR_STOP_TIMEOUT_MS", "540000");
+                        }
+                    })) {
                 ServerProcess first = cluster.coordinators().getFirst();
                 List<ServerProcess> surplus = cluster.coordinators().subList(1, 3);
                 String clusterId = Members.view(cluster).orElseThrow().clusterId();
@@ -42,7 +43,8 @@ class CoordinatorCountTest {
                 awaitVoters(cluster, 3);
 
                 scale(api, 1);
-                List<Integer> exits = surplus.parallelStream().map(ServerProcess::terminate).toList();
+                List<Integer> exits =
+                        surplus.parallelStream().map(ServerProcess::terminate).toList();
 
                 assertThat(exits).containsOnly(0);
                 assertThat(surplus).noneMatch(pod -> pod.logContains("stopping although"));
@@ -69,7 +71,8 @@ class CoordinatorCountTest {
 
     private static void awaitVoters(LocalCluster cluster, int count) {
         cluster.await(count + " healthy voters", () -> Members.view(cluster)
-                .filter(view -> view.coordinators().size() == count && view.problems().isEmpty())
+                .filter(view ->
+                        view.coordinators().size() == count && view.problems().isEmpty())
                 .isPresent());
     }
 }
