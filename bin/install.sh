@@ -231,6 +231,8 @@ read_s3_env() { # SECRET
   line=$(sed -En "/^(#|\$|[A-Za-z_][A-Za-z0-9_]*=[^\"'[:space:]]*\$)/!=" "$scratch/s3.env")
   [ -z "$line" ] || install_refused "line ${line%%$'\n'*} of $s3_env must be NAME=VALUE, without export, quotes or blanks"
   grep -qE '^ASHLAR_S3_URL=(s3|https?)://.' "$scratch/s3.env" || install_refused "$s3_env needs a line ASHLAR_S3_URL=https://HOST/BUCKET/PREFIX"
+  ! grep -q '^ASHLAR_S3_URL=http://' "$scratch/s3.env" || grep -qx PLAIN_HTTP=true "$scratch/s3.env" ||
+    install_refused "with http://, every value would reach the bucket unencrypted. Use https://, or add the line PLAIN_HTTP=true to $s3_env"
 }
 
 create_secrets() {

@@ -60,7 +60,7 @@ store:
 
 # The same values as for the stores.
 coordinator:
-  # One, three or five. Coordinators can be added, but not removed.
+  # One, three or five.
   replicas: 3
   storage: 1Gi
   tag:

@@ -9,7 +9,7 @@ images:
   - {name: ashlar/coordinator, newName: registry.example/ashlar/coordinator, newTag: 'VERSION'}
 replicas:
   - {name: store, count: 3}
-  - {name: coordinator, count: 3} # 1, 3 or 5; fixed at the first install
+  - {name: coordinator, count: 3} # 1, 3 or 5
 components: # in any order
   - ../../production/rolling # the difference from ../production
   # - ../../production/tls

@@ -23,7 +23,7 @@ restore_beside() { # ACCESS-KEY [TIME]
   local commands command began
   rm -rf "$copy_home"
   mkdir "$copy_home"
-  printf '%s\n' "ASHLAR_S3_URL=$S3_URL" "AWS_ACCESS_KEY_ID=$1" "AWS_SECRET_ACCESS_KEY=$S3_SECRET" > "$copy_home/source.env"
+  printf '%s\n' "ASHLAR_S3_URL=$S3_URL" PLAIN_HTTP=true "AWS_ACCESS_KEY_ID=$1" "AWS_SECRET_ACCESS_KEY=$S3_SECRET" > "$copy_home/source.env"
   if [ $# = 1 ]; then
     commands=$(beside_commands | sed '/--beside .* 2027-/d')
   else

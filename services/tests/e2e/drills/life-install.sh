@@ -17,6 +17,7 @@ is_refused() { # COMMANDS PATTERN
 write_s3_env() { # SECRET-KEY: the guide's file, with the values of the test's bucket
   guide_commands $guide '^(ASHLAR_S3_URL|AWS_[A-Z_]*)=' |
     sed "s|\(S3_URL=\).*|\1$S3_URL|; s|\(KEY_ID=\).*|\1$S3_KEY_ID|; s|\(ACCESS_KEY=\).*|\1$1|" > "$work/home/ashlar-s3.env"
+  echo PLAIN_HTTP=true >> "$work/home/ashlar-s3.env"
 }
 
 listed_backups() { rollout backups | grep -o 'ashlar-[^ ]*\.backup' | sort -u | not_empty backups; }

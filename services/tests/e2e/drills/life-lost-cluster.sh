@@ -12,7 +12,7 @@ rollout backup
 home=$work/home-after-loss
 mkdir -p "$home/ashlar-secrets/ashlar"
 cp "$work"/auth/* "$work"/tls/* "$home/ashlar-secrets/ashlar"
-printf '%s\n' "ASHLAR_S3_URL=$S3_URL" "AWS_ACCESS_KEY_ID=$S3_KEY_ID" "AWS_SECRET_ACCESS_KEY=$S3_SECRET" > "$home/ashlar-s3.env"
+printf '%s\n' "ASHLAR_S3_URL=$S3_URL" PLAIN_HTTP=true "AWS_ACCESS_KEY_ID=$S3_KEY_ID" "AWS_SECRET_ACCESS_KEY=$S3_SECRET" > "$home/ashlar-s3.env"
 commands=$(sed -n '/^## The Kubernetes cluster is lost/,/^## /s/^    \(.*rollout .*\)/\1/p' docs/operations/restore.md |
   not_empty "commands in the guide")
 

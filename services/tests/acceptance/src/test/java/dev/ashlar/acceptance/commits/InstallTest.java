@@ -177,6 +177,7 @@ class InstallTest {
             mkdir ../cluster/ashlar-auth                     | ''             | cannot tell whether
             OVERLAY=kv bin/rollout switch stopped            | ''             | Name the saved folder
             echo export A=b >> ../s3.env                     | ''             | line 3
+            echo ASHLAR_S3_URL=http://h/b >> ../s3.env       | ''             | unencrypted
             mkdir ../s; echo staging > ../s/owner            | --secrets ../s | has the secrets of 'staging'
             true                                             | --secrets s    | could be committed
             true                                             | --dry-run      | no option
