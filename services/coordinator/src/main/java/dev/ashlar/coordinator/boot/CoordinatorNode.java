@@ -357,12 +357,14 @@ public class CoordinatorNode {
         return peers.ask().toCompletionStage().exceptionally(failed -> List.of());
     }
 
-    /** The number of coordinators that should vote: that of their StatefulSet, or else {@code ASHLAR_EXPECT}. */
-    CompletionStage<Integer> configuredCount() {
-        // An old number could let the second of two voters stop before its removal, which needs both.
-        CompletionStage<Void> read =
-                members().size() == 2 ? wantedCount.refresh() : CompletableFuture.completedFuture(null);
-        return read.thenApply(_ -> wantedCount.poll().orElse(config.expect()));
+    /** Reads the replicas of the coordinators' StatefulSet. An old number could let a voter stop before its removal. */
+    CompletionStage<Optional<Integer>> readWantedCount() {
+        return wantedCount.refresh().thenApply(_ -> wantedCount.poll());
+    }
+
+    /** The number of coordinators by {@code ASHLAR_EXPECT}. */
+    int expectedCount() {
+        return config.expect();
     }
 
     /** Names of the members that have not responded for {@link #SILENT_AFTER_MS}. */
@@ -563,7 +565,7 @@ public class CoordinatorNode {
         if (!fault.isEmpty()) {
             exit("the Raft engine failed: " + fault);
         } else if (running.group().alarms().contains(Alarms.STATE_DAMAGED)
-                && Rejoin.mayExit(config.name(), running.formation(), config.expect(), askPeers())) {
+                && Rejoin.mayExit(config.name(), running.formation(), Math.max(config.expect(), members().size()), askPeers())) {
             exit("a file of the state is damaged, and the other coordinators can rebuild it");
         }
     }

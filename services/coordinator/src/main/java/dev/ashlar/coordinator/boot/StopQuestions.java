@@ -1,6 +1,7 @@
 package dev.ashlar.coordinator.boot;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -13,6 +14,7 @@ import dev.ashlar.common.cluster.StopRequest;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.coordinator.bootstrap.Answer;
+import dev.ashlar.coordinator.bootstrap.GroupMembers;
 import dev.ashlar.coordinator.stop.CoordinatorsSeen;
 import dev.ashlar.raft.GroupStatus;
 import dev.ashlar.raft.Member;
@@ -50,16 +52,22 @@ public class StopQuestions {
      * @param asks whether the coordinator itself asks and stops after a permission
      */
     public CompletionStage<GateAnswer> coordinator(String name, boolean asks) {
-        return node.configuredCount().thenCompose(count -> coordinator(name, asks, count));
+        return node.readWantedCount().thenCompose(wanted -> coordinator(name, asks, wanted));
     }
 
-    private CompletionStage<GateAnswer> coordinator(String name, boolean asks, int count) {
+    private CompletionStage<GateAnswer> coordinator(String name, boolean asks, Optional<Integer> wanted) {
         return node.askOthers().thenCompose(this::confirmed).thenApply(asked -> {
             CoordinatorNode.Running running = leading();
-            CoordinatorsSeen seen = seen(running, asked, count);
+            CoordinatorsSeen seen = seen(running, asked, wanted.orElse(node.expectedCount()));
             if (!seen.members().contains(name)) {
                 throw new ApiException(
                         ErrorCode.NOT_FOUND, name + " is not a member of the coordinators' group: " + seen.members());
+            }
+            boolean isSurplus = running.group().status().voters().stream()
+                    .anyMatch(voter -> name(voter).equals(name) && GroupMembers.isSurplus(voter, wanted));
+            if (isSurplus) {
+                // Its pod never returns, and the removal of another surplus voter may count on its vote.
+                return GateAnswer.of(List.of(name + " is beyond the StatefulSet's replicas, and waits for its removal"));
             }
             return running.control().mayCoordinatorStop(seen, name, asks);
         });
