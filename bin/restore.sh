@@ -299,6 +299,7 @@ stop_cluster() {
   commit_switch stopped
   state='the cluster is stopping, and this run has deleted no claim'
   await_mode
+  delete_job init # an abandoned wipe would empty the next cluster, and an old refusal would pass for a new one
 }
 
 replace_claims() {

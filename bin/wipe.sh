@@ -32,7 +32,6 @@ wipe_cluster() { # [--yes] [--no-last-backup]
   set_parameter wipe "$last_writer"
   commit_edits 'Allow an empty cluster' "It replaces $last_writer" 'wipe allowed' || true
   delete_claims
-  delete_job init # its refusal would pass for that of the new cluster
   commit_switch "$(usual_mode)"
 
   state='the old data is deleted, and the empty cluster is starting'

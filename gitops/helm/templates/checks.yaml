@@ -55,6 +55,9 @@ A release of 0.7.0 or earlier keeps its behaviour and its disk size with these v
 {{- if and $oidc.ca (or (not (contains "BEGIN CERTIFICATE" $oidc.ca)) (contains "PRIVATE KEY" $oidc.ca)) }}
 {{- fail "logins.oidc.ca takes the text of PEM certificates, without a key: use --set-file logins.oidc.ca=FILE" }}
 {{- end }}
+{{- if and .Values.wipe (.Values.restore).enabled }}
+{{- fail "wipe and restore.enabled exclude each other: the restored cluster would start empty after another loss. Remove wipe" }}
+{{- end }}
 {{- /* Only `helm install` and `helm upgrade` see the running stores. Either change would leave the release half applied. */}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace "store" }}
 {{- $hasTls := contains "ASHLAR_TLS_DIR" (toJson .spec.template.spec.containers) }}

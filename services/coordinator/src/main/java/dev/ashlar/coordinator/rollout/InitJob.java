@@ -54,10 +54,17 @@ final class InitJob {
             return failure;
         }
         Optional<JsonNode> job = resources.get(path);
+        ObjectNode limits = (ObjectNode) resources.json().readTree(LIMITS);
         if (job.isEmpty()) {
-            resources.apply(
-                    path, from(cronJob.get(), (ObjectNode) resources.json().readTree(LIMITS)));
+            resources.apply(path, from(cronJob.get(), limits));
             return failure;
+        }
+        if (!Resources.annotations(cronJob.get()).getOrDefault(WIPE, "").isEmpty()
+                && job.get().at("/status/ready").asInt() > 0
+                && job.get().at("/spec/activeDeadlineSeconds").asInt() < WIPE_SECONDS_MAX
+                && job.get().toString().contains("--replace=")) {
+            // A wipe reads the newest backup, for the names of its keyspaces. Only a pod that runs gets that time.
+            resources.apply(path, from(cronJob.get(), limits.put("activeDeadlineSeconds", WIPE_SECONDS_MAX)));
         }
         JsonNode failed = Resources.entry(job.get().at("/status/conditions"), "type", "Failed");
         if (failed.path("status").asText().equals("True")) {
@@ -86,8 +93,8 @@ final class InitJob {
         container.put("name", "init").putArray("args").add("init").add(directory);
         Map<String, String> annotations = Resources.annotations(cronJob);
         if (!annotations.getOrDefault(WIPE, "").isEmpty()) {
-            // A wipe reads the newest backup, for the names of its keyspaces.
-            job.withObject("/spec").put("activeDeadlineSeconds", WIPE_SECONDS_MAX);
+            // Once the cluster is seeded, nobody creates the Job again.
+            job.withObject("/spec").put("backoffLimit", 6);
             container.withArray("args").add("--replace=" + annotations.get(WIPE));
             container
                     .withArray("env")

@@ -67,6 +67,22 @@ class InitJobTest {
                 .contains("--replace=old", "{\"name\":\"keyspaces\",\"optional\":true}");
     }
 
+    @Test
+    void aWipeGetsItsLongDeadlineOnlyOnceItsPodRuns() throws Exception {
+        cronJob("\"ashlar.dev/init\": \"wanted\", \"ashlar.dev/wipe\": \"old\"");
+        String wipe = """
+                {"spec": {"activeDeadlineSeconds": 300, "template": "--replace=old"}, "status": {"ready": %d}}""";
+        job.ensure(api.resources);
+        api.others.put("init", wipe.formatted(0));
+        job.ensure(api.resources);
+        assertThat(writes()).singleElement().asString().contains("\"activeDeadlineSeconds\":300");
+
+        api.others.put("init", wipe.formatted(1));
+        job.ensure(api.resources);
+
+        assertThat(writes()).hasSize(2).last().asString().contains("\"activeDeadlineSeconds\":21600");
+    }
+
     @ParameterizedTest
     @CsvSource({"PodFailurePolicy, DATA_LOST", "BackoffLimitExceeded, INIT_FAILING", "DeadlineExceeded, INIT_FAILING"})
     void aFailureHoldsWhileTheNextJobRuns(String reason, Cause cause) throws Exception {
