@@ -565,7 +565,11 @@ public class CoordinatorNode {
         if (!fault.isEmpty()) {
             exit("the Raft engine failed: " + fault);
         } else if (running.group().alarms().contains(Alarms.STATE_DAMAGED)
-                && Rejoin.mayExit(config.name(), running.formation(), Math.max(config.expect(), members().size()), askPeers())) {
+                && Rejoin.mayExit(
+                        config.name(),
+                        running.formation(),
+                        Math.max(config.expect(), members().size()),
+                        askPeers())) {
             exit("a file of the state is damaged, and the other coordinators can rebuild it");
         }
     }

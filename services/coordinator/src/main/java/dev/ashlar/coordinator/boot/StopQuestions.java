@@ -67,7 +67,8 @@ public class StopQuestions {
                     .anyMatch(voter -> name(voter).equals(name) && GroupMembers.isSurplus(voter, wanted));
             if (isSurplus) {
                 // Its pod never returns, and the removal of another surplus voter may count on its vote.
-                return GateAnswer.of(List.of(name + " is beyond the StatefulSet's replicas, and waits for its removal"));
+                return GateAnswer.of(
+                        List.of(name + " is beyond the StatefulSet's replicas, and waits for its removal"));
             }
             return running.control().mayCoordinatorStop(seen, name, asks);
         });

@@ -68,8 +68,9 @@ public final class SecretsJob {
             }
             return 0;
         } catch (IOException | GeneralSecurityException failure) {
-            log.println("secrets: " + failure.getMessage() + ". No existing Secret was changed, and the pods wait for"
-                    + " the missing ones. Fix the cause, delete this Job, and upgrade or sync again; or create them: docs/operations/overlay.md#secrets");
+            log.println(
+                    "secrets: " + failure.getMessage() + ". No existing Secret was changed, and the pods wait for"
+                            + " the missing ones. Fix the cause, delete this Job, and upgrade or sync again; or create them: docs/operations/overlay.md#secrets");
             return EXIT_FAILED;
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
