@@ -22,7 +22,10 @@ import dev.ashlar.raft.wire.ReadIndex;
  * their loss. A pre-candidate is a follower, and a {@link Witness} may have any role.
  */
 enum Admission {
-    /** The refusal of an older request tells a deposed leader the term. A term has only one leader. */
+    /**
+     * A leader refuses a request of an older term, which tells the deposed sender the new term. No other leader exists
+     * in the leader's own term.
+     */
     APPEND_REQUEST(Terms.OTHER, Terms.ANY, Terms.ANY, Terms.ANY),
     APPEND_SUCCESS(Terms.SAME, Terms.NONE, Terms.NONE, Terms.NONE),
     APPEND_REFUSAL(Terms.SAME_OR_NEWER, Terms.NONE, Terms.NONE, Terms.NONE),
@@ -43,7 +46,9 @@ enum Admission {
     CONFIRMATION_REQUEST(Terms.NONE, Terms.NONE, Terms.SAME, Terms.SAME),
     CONFIRMATION_RESPONSE(Terms.SAME, Terms.NONE, Terms.NONE, Terms.NONE),
 
-    /** Reads wait for the response, or the refusal, also after a change of role or term. */
+    /**
+     * Always admitted: a follower's reads wait for the response or the refusal, also after a change of role or term.
+     */
     READ_INDEX(Terms.ANY, Terms.ANY, Terms.ANY, Terms.ANY);
 
     /** Terms of a message, compared with the term of the receiver. */
@@ -103,8 +108,9 @@ enum Admission {
     }
 
     /**
-     * Whether a message may echo this time, 0 for none. A time in the future is from another machine's clock, and
-     * would make the leader seem fresh for ever. {@link Confirmations} checks the echo of its own stamps.
+     * Whether a message with this echoed time is admitted; 0 means no echo. A time in the future is from another
+     * machine's clock, and would keep the leader's staleness at 0 for ever. {@link Confirmations} checks the echo of
+     * its own stamps.
      */
     boolean admitsEcho(long echoNanos, long nowNanos) {
         boolean boundsStaleness = this == APPEND_SUCCESS || this == APPEND_REFUSAL;

@@ -22,8 +22,9 @@ import dev.ashlar.raft.wire.Entry;
  * <ol>
  *   <li>While entries are in flight, a repeated request leaves without them, as a probe. Frames arrive in order, so a
  *       response to a probe shows that the entries or their acknowledgement were lost. Only then are they sent again.
- *   <li>A request has as many bytes as the follower last acknowledged in half an election timeout, since heartbeats
- *       queue behind the request. A {@link KeepAlive} shows that the disk is slow, and lifts that limit.
+ *   <li>A request is limited to the bytes that the follower can acknowledge in half an election timeout, at its last
+ *       measured speed, since heartbeats queue behind the request. A {@link KeepAlive} shows that the follower's disk
+ *       is slow, and not the link, and so lifts that limit.
  * </ol>
  *
  * <p>Engine thread only.
@@ -32,14 +33,17 @@ final class AppendFlow {
     /** The smallest limit for the entries of a request. */
     private static final long LIMIT_BYTES_MIN = 512 << 10;
 
-    /** A request of this size is slow if it takes {@link #SLOW_NANOS}, and {@link #SLOW_NANOS_PER_BYTE}: under 4 MB/s. */
+    /**
+     * Size from which a request can show congestion. Such a request is slow if it takes at least {@link #SLOW_NANOS},
+     * and at least {@link #SLOW_NANOS_PER_BYTE} for each byte, which is 4 MB/s.
+     */
     private static final long LARGE_BYTES = 128 << 10;
 
     private static final long SLOW_NANOS = 250_000_000;
     private static final long SLOW_NANOS_PER_BYTE = 250;
 
     private final Timing timing;
-    /** MicroRaft has a new key for each member and term. */
+    /** The window of each follower. MicroRaft creates a new {@link FollowerState} for each member and term. */
     private final Map<FollowerState, Window> windows = new WeakHashMap<>();
 
     private static final class Window {
@@ -51,7 +55,10 @@ final class AppendFlow {
         private long sentBytes;
         private long sentNanos;
         private boolean awaitsDisk;
-        /** Time spent on slow requests, less half the time between them, and the end of the last one. */
+        /**
+         * Total duration of the recent slow requests, minus half of the gaps between them. The next field is the end of
+         * the last slow request.
+         */
         private long slowNanos;
 
         private long slowUntilNanos;
@@ -125,7 +132,7 @@ final class AppendFlow {
         if (!lost) {
             window.acknowledged(nowNanos);
         }
-        // MicroRaft would wait for the response to the last probe.
+        // Without the reset, MicroRaft would wait for the response to the last probe.
         follower.resetRequestBackoff();
         return lost;
     }

@@ -25,18 +25,18 @@ import dev.ashlar.raft.wire.Operation;
  *   <li>The engine thread applies a light entry at once, unless the turn is already long.
  *   <li>Any other entry, and every entry after it, waits in the backlog. The backlog loads no payloads in advance, so
  *       {@link PayloadCache} bounds their memory.
- *   <li>At the end of the turn a {@link Job} takes the state to the {@link ApplyThread}, applies the first entries of the
- *       backlog, and writes them. A job also does a write for which the state would make the engine wait.
+ *   <li>At the end of the turn a {@link Job} starts on the {@link ApplyThread}. The job applies the first entries of
+ *       the backlog, and writes them. A job also takes over a write that would block the engine thread (a write stall).
  *   <li>When the job has returned, the engine thread reports the outcomes and continues with the backlog.
  * </ol>
  *
- * <p>Engine thread only, except for {@link Job#run}. The engine does not change the state while a job has it.
+ * <p>Engine thread only, except for {@link Job#run}. The engine does not change the state while a job runs.
  */
 final class Applier {
-    /** Age of a turn, or of a job, from which it begins no further entry. */
+    /** Time slice: a turn or a job that has run for this long begins to apply no further entry. */
     private static final long SLICE_NANOS = 20_000_000;
 
-    /** Size of the commands that share a write. A larger entry is heavy. */
+    /** Limit for the commands that share one write of the state. A larger entry is heavy. */
     private static final int SLICE_BYTES = 512 << 10;
 
     private static final int JOB_ENTRIES_MAX = 256;
@@ -49,7 +49,7 @@ final class Applier {
     /** Duration from which a job counts as hanging. The heaviest entries take a few seconds. */
     static final long HANGS_AFTER_NANOS = 10_000_000_000L;
 
-    /** The replica of the state. */
+    /** The replica that owns the state machine. */
     interface Owner {
         /** The entry that is being committed. */
         Entry entry(long index);
@@ -60,7 +60,7 @@ final class Applier {
         void stateFailed(Exception cause);
     }
 
-    /** A committed entry that is not applied yet. An entry of the engine itself has no batch. */
+    /** A committed entry that is not applied yet. A membership change or an empty entry has no batch. */
     private record Pending(Entry entry, Optional<Operation.Batch> batch, long sinceNanos) {}
 
     private record Waiter(long index, Runnable task) {}
@@ -103,7 +103,8 @@ final class Applier {
             if (batch.isEmpty()) {
                 visibility.deferred(index, Scope.NONE, engine.now());
             } else if (batch.get().origins().isEmpty()) {
-                // Scopes matter only to the leader that proposed the entry, and others may have to load the payload.
+                // Scopes matter only to the leader that proposed the entry, and other replicas might have to load the
+                // payload to find them.
                 visibility.deferred(index, Scope.ALL, engine.now());
             } else {
                 batch.get()
@@ -137,7 +138,8 @@ final class Applier {
         try {
             state.apply(entry);
         } catch (StateDiskFullException e) {
-            // Only a write can wait for disk space. A part of this entry may be applied, so it cannot be repeated.
+            // Only a write can wait for disk space. A part of this entry may be applied already, so the entry cannot be
+            // retried.
             throw new IOException(e.getMessage(), e);
         }
     }
@@ -209,12 +211,15 @@ final class Applier {
         thread.executor().execute(job.get());
     }
 
-    /** One stay of the state on the apply thread. */
+    /** Task that applies entries and writes the state on the apply thread. It has exclusive use of the state. */
     private final class Job implements Runnable {
         private final List<LogEntry> entries;
         private final long sinceNanos = awakeNanos();
 
-        /** The last entry whose outcomes the state has taken over. The engine reads it after the job has returned. */
+        /**
+         * The last entry that this job has applied; the state reports its outcomes. The engine thread reads this field
+         * after the job has returned.
+         */
         private long takenIndex;
 
         Job(List<LogEntry> entries) {
@@ -275,7 +280,7 @@ final class Applier {
         }
     }
 
-    /** Whether committed entries wait for the apply thread, or are on it. */
+    /** Whether committed entries wait in the backlog, or a job is running. */
     boolean isBehind() {
         return job.isPresent() || !backlog.isEmpty();
     }
@@ -286,7 +291,7 @@ final class Applier {
                 && awakeNanos() - backlog.firstEntry().getValue().sinceNanos >= FULL_AFTER_NANOS;
     }
 
-    /** Whether the apply thread does not return the state, presumably because the disk hangs (S9). */
+    /** Whether a job has run for {@link #HANGS_AFTER_NANOS}, presumably because the disk hangs (S9). */
     boolean hangs() {
         return job.isPresent() && awakeNanos() - job.get().sinceNanos >= HANGS_AFTER_NANOS;
     }
@@ -295,7 +300,10 @@ final class Applier {
         return engine.awakeClock().getAsLong();
     }
 
-    /** Records the new position of a moved entry. MicroRaft's log may have dropped an entry of the backlog. */
+    /**
+     * Records the new position of an entry that the shared log has moved. The backlog may hold an entry that
+     * MicroRaft's log has already dropped.
+     */
     void entryMoved(long index, LogPosition position) {
         Pending pending = backlog.get(index);
         if (pending != null) {

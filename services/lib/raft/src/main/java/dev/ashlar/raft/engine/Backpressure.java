@@ -12,21 +12,25 @@ import dev.ashlar.raft.wire.Entry;
  * Slows a leader down while a follower's {@link Applier} is full, without making the leader repeat entries.
  *
  * <ol>
- *   <li>The follower keeps the entries of one request in memory, and responds with a {@link KeepAlive}. It responds so to the
- *       leader's probes too, since any other response would prove a loss to {@link AppendFlow}.
- *   <li>The first probe that finds room in the backlog gets the entries back, with the sequence number of their request.
+ *   <li>The follower keeps the entries of one request in memory, and responds with a {@link KeepAlive}. It also
+ *       responds to the leader's probes with keep-alives, since any other response would prove a loss to
+ *       {@link AppendFlow}.
+ *   <li>When a probe arrives and the backlog has room, MicroRaft handles the kept entries in place of the probe, with
+ *       the sequence number of their original request.
  * </ol>
  *
- * <p>To the leader this looks like a slow disk. Engine thread only.
+ * <p>To the leader, such a follower looks like one with a slow disk. Engine thread only.
  */
 final class Backpressure {
-    /** Limit for the waiting entries of all groups, in equal shares. The leader must send a larger request once more. */
+    /**
+     * Limit for the waiting entries of all groups, in equal shares. The leader must send a larger request once more.
+     */
     private static final long WAITING_BYTES_MAX = 32 << 20;
 
     private final Engine engine;
     private final RaftReplica group;
 
-    /** The request that waits. It has no entries if they were too large. */
+    /** The request that waits for room in the backlog. It has no entries if they exceeded the group's share. */
     private Optional<AppendEntriesRequest> waiting = Optional.empty();
 
     Backpressure(Engine engine, RaftReplica group) {
@@ -60,7 +64,10 @@ final class Backpressure {
         return waiting.isPresent() ? PartOfRequest.keepAlive(group.node(), request) : request;
     }
 
-    /** A leader never changes the entries of its term, so it would send the same ones after the same index again. */
+    /**
+     * Whether a request is the leader's probe for an earlier one. Term and previous index identify the entries, since a
+     * leader only appends to its log during its term.
+     */
     private static boolean isProbe(AppendEntriesRequest request, AppendEntriesRequest earlier) {
         return request.getLogEntries().isEmpty()
                 && request.getTerm() == earlier.getTerm()

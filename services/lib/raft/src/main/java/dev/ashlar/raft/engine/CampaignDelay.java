@@ -3,20 +3,21 @@ package dev.ashlar.raft.engine;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The time that a replica leaves to other candidates before it requests pre-votes itself.
+ * Delay before a replica requests pre-votes, which gives other candidates time to win.
  *
  * <ol>
  *   <li>A candidate's request leaves after its sync, and a vote after the voter's. If syncs take longer than the random
- *       part of the election timers, every voter would become a candidate meanwhile, and split the vote again and again.
- *       This delay is therefore measured in syncs of the local disk, and is negligible on a fast one.
- *   <li>A replica behind a slow link may win an election, fail check quorum, and campaign again while its late heartbeats
- *       still bind the others. So it backs off when it steps down again at the same commit index.
+ *       part of the election timers, every voter would become a candidate meanwhile, and split the vote again and
+ *       again. This delay is therefore measured in syncs of the local disk, and is negligible on a fast one.
+ *   <li>A replica behind a slow link may win an election, fail check quorum, and campaign again while the other voters
+ *       still refuse candidates because of its late heartbeats. So a replica backs off when it steps down again at the
+ *       same commit index.
  * </ol>
  *
  * <p>Engine thread only.
  */
 final class CampaignDelay {
-    /** The other replica's sync may wait for one that is running. */
+    /** Length of the delay, in syncs: the other replica's sync may have to wait for one that is running. */
     private static final int SYNCS = 2;
 
     private static final int BACKOFF_FACTOR = 4;
@@ -38,7 +39,10 @@ final class CampaignDelay {
         this.sinceNanos = engine.clockNanos() - SYNCS * timing.stallNanos();
     }
 
-    /** Only the first pre-vote for a term counts: a requester that hears no response repeats its request for ever. */
+    /**
+     * Restarts the delay after this replica has granted a pre-vote. Only the first pre-vote for a term counts: a
+     * requester that receives no response repeats its request for ever.
+     */
     void preVoteGranted(int term) {
         if (term != preVoteTerm) {
             preVoteTerm = term;
@@ -54,18 +58,21 @@ final class CampaignDelay {
         steppedDownNanos = engine.now();
     }
 
-    /** The backoff ends early when another leader commits. */
+    /** Whether the backoff after repeated step-downs still runs. It ends early when another leader commits. */
     boolean backsOff(long commitIndex) {
         return commitIndex == steppedDownAtIndex && engine.now() - steppedDownNanos < backoffNanos;
     }
 
-    /** Whether a term or vote is being stored, or was stored or pre-voted for less than {@link #SYNCS} syncs ago. */
+    /**
+     * Whether the delay still runs: a term or vote is being stored, or this replica has stored one or granted a
+     * pre-vote within the duration of {@link #SYNCS} syncs.
+     */
     boolean awaitsSyncs() {
         if (log.termSync() > engine.outbox().durableSync()) {
             sinceNanos = engine.now();
             return true;
         }
-        // A longer sync was a stall, which says nothing about the next one.
+        // A sync above this cap was a stall, which does not predict the duration of the next sync.
         long syncNanos = Math.min(engine.diskSpeed().lastSyncTookNanos(), timing.stallNanos());
         return engine.now() - sinceNanos < SYNCS * syncNanos;
     }

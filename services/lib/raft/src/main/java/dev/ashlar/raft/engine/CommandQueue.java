@@ -18,21 +18,26 @@ import dev.ashlar.raft.engine.TenantQueue.Queued;
 import dev.ashlar.raft.engine.TenantQueue.State;
 
 /**
- * Fair queue of a group's commands that wait for the next log entry (ADR 017). Commands that arrive while entries are in
- * flight share the next one, so batches grow with the load and no command waits for a timer.
+ * Fair queue of a group's commands that wait for the next log entry (ADR 017). Commands that arrive while entries are
+ * in flight share the next entry, so batches grow with the load and no command waits for a timer.
  *
  * <ol>
- *   <li>Keep-alives get the first half of each entry, by tenant in turn.
+ *   <li>Keep-alive commands (those for clients' leases and locks) go first, round-robin by tenant. They take up to half
+ *       of the commands of an entry, and any room that is left at the end. A tenant is a keyspace.
  *   <li>Then the tenant that has used the least apply time goes next (start-time fair queuing).
  *   <li>A command whose work depends on stored data is measured first, and its tenant waits meanwhile.
- *   <li>A heavy command is alone in flight. Between two of them, the waiting keep-alives and an entry of light commands go.
- *   <li>A full queue refuses a command of its largest tenant.
+ *   <li>A heavy command is alone in flight. Between two heavy commands, the queue proposes the waiting keep-alives and
+ *       one entry of light commands.
+ *   <li>A full queue refuses a command of the tenant that has queued the most.
  * </ol>
  *
  * <p>Any thread may call {@link #offer}; the rest belongs to the engine thread. No callback runs under the lock.
  */
 final class CommandQueue {
-    /** Limit for the proposed entries that are not visible yet. With one, the disk would be idle while responses travel. */
+    /**
+     * Limit for the proposed entries that are not visible yet. With a limit of 1, the disk would be idle while
+     * responses travel.
+     */
     static final int IN_FLIGHT_MAX = 2;
 
     /** Number of tenants at which the idle ones are forgotten. */
@@ -41,7 +46,7 @@ final class CommandQueue {
     /** Time without a command after which a tenant is forgotten. */
     private static final long UNUSED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** The client of an older command has been told of a timeout. */
+    /** Longest wait in the queue. The client of an older command has already received a timeout. */
     private static final long WAIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(Limits.WRITE_TIMEOUT_MS);
 
     private final CommandCosts costs;
@@ -62,10 +67,13 @@ final class CommandQueue {
     private boolean isHeavyInFlight;
     private boolean wasHeavy;
 
-    /** Keep-alives that have waited for the last heavy command, and go before the next one. */
+    /** Number of keep-alives that waited behind the last heavy command. They go before the next heavy command. */
     private int owedKeepAlives;
 
-    /** Measurements of commands that have waited for the last heavy one. The next one waits for them, and for their entry. */
+    /**
+     * Number of running measurements of commands that waited behind the last heavy command. The next heavy command
+     * waits for these measurements, and for one entry with the measured commands.
+     */
     private int owedMeasurements;
 
     private boolean isEntryOwed;
@@ -103,7 +111,10 @@ final class CommandQueue {
         return isOverfull() ? shed(tenant) : List.of();
     }
 
-    /** Forgets unused tenants, such as deleted ones. That also forgives the time that they have used, so recent ones stay. */
+    /**
+     * Forgets tenants without recent commands, such as deleted ones. Recent tenants stay, because a forgotten tenant is
+     * no longer charged for the apply time that it has used.
+     */
     synchronized void forgetUnusedTenants(long nowNanos) {
         if (nowNanos >= nextSweepNanos) {
             nextSweepNanos = nowNanos + UNUSED_NANOS;
@@ -126,7 +137,7 @@ final class CommandQueue {
         return count > Limits.SHARD_QUEUE_COMMANDS_MAX || bytes > Limits.SHARD_QUEUE_BYTES_MAX;
     }
 
-    /** Removes commands until the queue is within its limits. At the latest, that of the submitter does it. */
+    /** Removes commands until the queue is within its limits. Removing the submitter's new command always suffices. */
     private List<Command> shed(TenantQueue submitter) {
         List<Command> refused = new ArrayList<>();
         while (isOverfull()) {
@@ -149,7 +160,10 @@ final class CommandQueue {
         return refused;
     }
 
-    /** Lets a tenant that is not in {@link #ready} compete again. Time in which it was idle is no credit. */
+    /**
+     * Lets a tenant that is not in {@link #ready} compete again. The tenant earns no credit for the time in which it
+     * was idle.
+     */
     private void schedule(TenantQueue tenant) {
         tenant.state = tenant.next().isEmpty() ? State.IDLE : State.READY;
         if (tenant.state == State.READY) {
@@ -165,16 +179,16 @@ final class CommandQueue {
     }
 
     /**
-     * Removes the commands of the next entry, which is in flight until {@link #completed}. Without commands, there is no
-     * entry.
+     * Removes and returns the commands of the next entry, which counts as in flight until {@link #completed}. An empty
+     * draft does not count, and must not be proposed.
      *
-     * @param isCaughtUp whether the entries of earlier leaders are visible. Nothing is measured before
+     * @param isCaughtUp whether the entries of earlier leaders are visible. No command is measured until they are
      */
     EntryDraft take(long nowNanos, boolean isCaughtUp) {
         EntryDraft entry = new EntryDraft();
         synchronized (this) {
-            // Real time pays off debts too. A trickle of cheap commands would otherwise hold a heavy one back for
-            // minutes.
+            // Virtual time also advances with real time. Otherwise a trickle of cheap commands would hold back a heavy
+            // command for minutes.
             virtualNanos += Math.clamp(nowNanos - takenNanos, 0, WAIT_NANOS_MAX) / (ready.size() + 1);
             takenNanos = nowNanos;
             boolean isLightsTurn = wasHeavy || isEntryOwed || owedKeepAlives + owedMeasurements > 0;
@@ -244,7 +258,10 @@ final class CommandQueue {
         schedule(tenant);
     }
 
-    /** The tenant that is next, with a command whose work is known; null for none. */
+    /**
+     * Returns the next tenant whose first command has a known cost, or null. On the way, fails the commands that have
+     * waited too long, and starts measurements.
+     */
     private TenantQueue first(long nowNanos, boolean isCaughtUp) {
         for (TenantQueue tenant = ready.peek(); tenant != null; tenant = ready.peek()) {
             Queued next = tenant.next().peek();
@@ -271,7 +288,7 @@ final class CommandQueue {
         owedMeasurements += isOwed ? 1 : 0;
         tenant.state = State.MEASURING;
         var unused = costs.measure(group.stream().map(queued -> queued.command).toList(), tenant.inFlight == 0)
-                // The state is being closed or replaced, or is damaged.
+                // A measurement fails when the state is being closed or replaced, or is damaged.
                 .exceptionally(unreadable -> List.of(
                         new CommandCosts.Refused(() -> group.getFirst().command.failed(Command.Failure.NOT_LEADER))))
                 .thenAccept(measured -> engine.execute(() -> {
@@ -325,7 +342,7 @@ final class CommandQueue {
         }
     }
 
-    /** Fails all queued commands, of which nothing was appended. */
+    /** Fails all queued commands. None of them was appended to the log. */
     void failAll(Command.Failure failure) {
         List<Queued> failed = new ArrayList<>();
         synchronized (this) {

@@ -6,8 +6,8 @@ import io.microraft.impl.task.RaftNodeStatusAwareTask;
 import io.microraft.model.log.LogEntry;
 
 /**
- * Applies a follower's log up to an index that its leader has committed. The next append request would cause the same,
- * but may be waiting for the response to the previous one.
+ * Applies a follower's log up to an index that its leader has committed. The next append request would have the same
+ * effect, but the leader may still be waiting for the response to its previous request.
  *
  * <p>Does nothing when the log lacks the entry. An entry with the same index and term shows that the logs match up to
  * it (Raft §5.3).

@@ -12,14 +12,17 @@ import io.microraft.impl.state.RaftState;
 import dev.ashlar.raft.wire.LeaseRenewal;
 
 /**
- * A leader's evidence that it has not been replaced: the requests of its term to which the voters have responded.
+ * Confirms with a quorum that a leader has not been replaced, for linearizable reads (read index) and staleness bounds.
+ * The evidence is the requests of the leader's term to which the voters have responded.
  *
  * <ol>
  *   <li>A read is confirmed when a commit quorum, the leader included, has been in the leader's term after the read
- *       began (S2). Every later election majority contains one of those voters, so no newer leader existed at that time.
- *   <li>Each confirmation request has a stamp that is higher than all earlier ones, and the response echoes it. A read
- *       needs a stamp that was issued after it arrived. That order is all that counts, so a clock may stand still.
- *   <li>Each voter has one request in flight, which waits for no sync. Later reads share the next one.
+ *       began (S2). Every later election majority contains one of those voters, so no newer leader existed at that
+ *       time.
+ *   <li>Each confirmation request has a stamp, a number that is higher than in all earlier requests, and the response
+ *       echoes the stamp. A read needs a stamp that was issued after the read arrived. Only that order counts, so reads
+ *       stay correct if the clock stands still.
+ *   <li>At most one request is in flight to each voter, and it waits for no sync. Later reads share the next request.
  *   <li>Nothing is confirmed before the first entry of the term is applied, nor on a {@link Witness}.
  *   <li>Staleness bounds use the send times of all requests that got a response, so they need a running clock.
  * </ol>
@@ -34,7 +37,7 @@ final class Confirmations {
     private final RaftReplica group;
     private final GroupPort port;
 
-    /** The evidence of {@link #term}. */
+    /** The responses of each peer in {@link #term}. */
     private final Map<RaftEndpoint, Peer> peers = new HashMap<>();
 
     private int term;
@@ -82,7 +85,8 @@ final class Confirmations {
     /**
      * The highest stamp that a quorum has confirmed.
      *
-     * @param asker a follower that was in this term after its own reads began, and so counts for those alone
+     * @param asker a follower that has requested the read index in this term. Its request counts as its confirmation,
+     *     but only for its own reads, which began before that request
      */
     long confirmedStamp(Optional<RaftEndpoint> asker) {
         return reachedByQuorum(asker, peer -> peer.confirmedStamp);
@@ -117,7 +121,10 @@ final class Confirmations {
         return peers.computeIfAbsent(member, _ -> new Peer());
     }
 
-    /** Requests a stamp above {@code after} from each voter that has confirmed none, and has no request in flight. */
+    /**
+     * Sends a confirmation request to each voter that has confirmed no stamp above {@code after}, and has no request in
+     * flight.
+     */
     void request(long after) {
         if (!serves()) {
             return;
@@ -134,7 +141,9 @@ final class Confirmations {
         }
     }
 
-    /** Repeats the requests in flight, which may be lost. They keep their stamps, so that slow responses still count. */
+    /**
+     * Repeats the requests in flight, which may be lost. They keep their stamps, so that slow responses still count.
+     */
     void repeat() {
         if (serves()) {
             RaftState raft = group.node().state();
@@ -171,13 +180,16 @@ final class Confirmations {
         peer.clock.received(peerNanos, engine.now());
     }
 
-    /** A time of a follower's clock at which no other leader existed, for its {@link Freshness}; 0 for none. */
+    /**
+     * The time to echo to a follower, for its {@link Freshness}: a time of the follower's clock at which no newer
+     * leader existed; 0 for none.
+     */
     long echoFor(RaftEndpoint follower) {
         long confirmed = reachedByQuorum(Optional.of(follower), peer -> peer.confirmedNanos);
         return confirmed == NEVER ? 0 : peer(follower).clock.echo(confirmed);
     }
 
-    /** Publishes the term and the age. */
+    /** Publishes the values of {@link #servingTerm()} and {@link #ageMs} to other threads. */
     void endTurn() {
         confirmedNanos = reachedByQuorum(Optional.empty(), peer -> peer.confirmedNanos);
         servingTerm = serves() ? group.node().state().term() : 0;
@@ -189,7 +201,10 @@ final class Confirmations {
         confirmedNanos = NEVER;
     }
 
-    /** On a follower: responds to its present leader, and to no other replica. That renews its {@link VotePromise}. */
+    /**
+     * On a follower: responds to a confirmation request, but only to that of its present leader. The response renews
+     * the follower's {@link VotePromise}.
+     */
     void requested(LeaseRenewal request, long requestStamp) {
         // Responses wait until the term is durable, and would fill the memory while the disk hangs.
         boolean isTermDurable = group.log().termSync() <= engine.outbox().durableSync();

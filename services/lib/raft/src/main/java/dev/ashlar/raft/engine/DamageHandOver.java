@@ -19,8 +19,8 @@ import dev.ashlar.raft.wire.Endpoint;
  *
  * <ol>
  *   <li>The other voters are tried in turn, longest log first, since they may be damaged too.
- *   <li>When none has taken over, a {@link Witness} steps down. Any other leader keeps serving the data that it can read,
- *       and tries again later: each attempt may pause the writes.
+ *   <li>When no voter has taken over, a {@link Witness} steps down. Any other leader keeps serving the data that it can
+ *       read, and tries again later: each attempt may pause the writes.
  * </ol>
  *
  * <p>Engine thread only.

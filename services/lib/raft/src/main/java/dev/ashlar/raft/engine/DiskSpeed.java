@@ -5,9 +5,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Detects a degraded disk from the durations of the log's syncs.
  *
- * <p>A slow period begins with a sync of {@link #SLOW_NANOS}, and ends after {@link #SYNCS} fast syncs in a row. The disk
- * is degraded once the period has as many slow syncs and has lasted {@link #LASTING_NANOS}. A single stall or a short
- * burst therefore moves no leadership.
+ * <p>A slow period begins with a sync that takes at least {@link #SLOW_NANOS}, and ends after {@link #SYNCS} fast syncs
+ * in a row. The disk is degraded once the period has {@link #SYNCS} slow syncs and has lasted {@link #LASTING_NANOS}. A
+ * single stall or a short burst therefore causes no leadership transfer.
  *
  * <p>{@link #isAlarmed} is called from any thread, everything else on the engine thread.
  */
@@ -74,7 +74,10 @@ final class DiskSpeed {
         return nowNanos - alarmUntilNanos < 0;
     }
 
-    /** Whether a sync is needed as evidence: the log is idle, or the speed of the disk seems to have changed. */
+    /**
+     * Whether a probe sync is needed to measure the disk: the log is idle, or the speed of the disk seems to have
+     * changed.
+     */
     boolean needsProbe(long nowNanos) {
         boolean undecided = degraded ? fastSyncsInARow > 0 : slowSyncs > 0;
         return undecided || nowNanos - lastSyncNanos >= IDLE_NANOS;

@@ -35,14 +35,16 @@ import dev.ashlar.raft.transport.PeerTransport;
  *
  * <ol>
  *   <li>Runs the posted tasks and their follow-up tasks.
- *   <li>Runs the timers that are due. They come after the messages, so that a process that was paused hears its peers
- *       before it suspects them.
+ *   <li>Runs the timers that are due. They come after the messages, so that a process that was paused handles the
+ *       waiting heartbeats before its election timers fire.
  *   <li>Proposes the commands of clients, unless a sync is running: an entry appended now would have to wait for the
  *       next sync anyway, and commands that arrive until then make fewer and larger entries, for all groups in the same
  *       turn.
  *   <li>Makes applied entries visible, on a follower a little later ({@link WritePace}), and responds to clients. That
- *       makes room for further entries, which are proposed at once. Heavy entries go to the apply thread ({@link Applier}).
- *   <li>Sends messages, then seals the log and starts a sync unless one is running.
+ *       makes room for further entries, which are proposed at once. Heavy entries go to the apply thread
+ *       ({@link Applier}).
+ *   <li>Sends messages, then seals the pending writes of the log into one batch and starts a sync unless one is
+ *       running.
  * </ol>
  *
  * <p>Each sync has a number. {@link #syncNumber()} is that of the next sync, which makes the present writes durable.
@@ -57,7 +59,10 @@ final class Engine {
     /** Delay before the engine retries a state whose disk was full. */
     private static final long DISK_FULL_RETRY_NANOS = 500_000_000;
 
-    /** How long the alarm about a slow link outlasts its evidence, which ends with the leadership. */
+    /**
+     * How long the alarm about a slow link stays raised after the last sign of congestion. Only a leader can measure
+     * congestion, so the signs end with the leadership.
+     */
     private static final long LINK_ALARM_NANOS = 30_000_000_000L;
 
     private final LongSupplier clock;
@@ -82,8 +87,8 @@ final class Engine {
     private final FollowerTimeout followerTimeout;
     private final RecentMaximum syncs;
     /**
-     * Like {@link #syncs}, for the alarm about a slow disk: long enough that a heartbeat to the coordinators reports
-     * it, short enough that the alarm clears soon.
+     * The longest recent sync, for the alarm about a slow disk. The window is shorter than that of {@link #syncs}: long
+     * enough that a heartbeat to the coordinators reports a slow sync, short enough that the alarm clears soon.
      */
     private final RecentMaximum recentSyncs;
 
@@ -181,8 +186,8 @@ final class Engine {
 
     /** Runs one turn. Returns the nanoseconds until the next turn is due, unless a task is posted before. */
     long turn() {
-        // The clock is read after the tasks are collected: every message of this turn was sent before the turn's time
-        // (S2).
+        // The clock is read after the tasks are collected, so that every message of this turn was sent before the
+        // turn's time (S2).
         for (Runnable task = poll(); task != null; task = poll()) {
             taken.add(task);
         }
@@ -265,7 +270,8 @@ final class Engine {
     }
 
     private void endTurn() {
-        // Responses may cause more work in this turn: they only touch groups and queue tasks for the next turn.
+        // Iterates over a copy, because responses to clients may touch further groups. Any other work that they cause
+        // is queued for the next turn.
         for (RaftReplica group : List.copyOf(touched)) {
             try {
                 group.endTurn();
@@ -313,7 +319,7 @@ final class Engine {
         afterNextSync.add(task);
     }
 
-    /** Syncs an idle log now and then, so that a sick disk is found before a write or a stop depends on it. */
+    /** Syncs an idle log now and then, so that a failing disk is found before a write or a stop depends on it. */
     void probeDisk() {
         if (!syncing && !log.hasPending() && !log.full() && fault.isEmpty() && diskSpeed.needsProbe(nowNanos)) {
             long sealed = syncNumber++;

@@ -14,11 +14,11 @@ import io.netty.channel.SingleThreadEventLoop;
  * sends the response, so a message needs no thread switch.
  *
  * <ol>
- *   <li>A post requests a turn unless one is requested already. The turn runs at the end of the event loop's iteration,
- *       after all ready connections have been read. One turn thus handles all their messages.
- *   <li>As an ordinary task, a turn would queue behind hundreds of watch events. An iteration runs a bounded number of
- *       tasks. Tasks posted during a turn wait for a later iteration, so that the loop serves its connections in
- *       between.
+ *   <li>Posting a task requests a turn, unless one is requested already. The turn runs at the end of the event loop's
+ *       iteration, after all ready connections have been read. One turn thus handles all their messages.
+ *   <li>A turn is no ordinary task of the event loop: an iteration runs a bounded number of those, so the turn would
+ *       queue behind hundreds of watch events. Tasks posted during a turn wait for a later iteration, so that the loop
+ *       serves its connections in between.
  *   <li>Between turns, one timer covers the engine's next due task. It may fire early: a turn without work does no
  *       harm.
  * </ol>
@@ -68,7 +68,7 @@ final class EngineLoop {
         }
     }
 
-    /** Does nothing if another request has caused a turn meanwhile. */
+    /** Requests the turn that was asked for during the previous one, unless a turn has run meanwhile. */
     private void requestAgain() {
         if (requestedInTurn.get()) {
             wake();

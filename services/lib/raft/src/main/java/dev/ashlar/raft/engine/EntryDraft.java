@@ -10,7 +10,10 @@ import dev.ashlar.raft.wire.Operation;
 
 /** The commands that {@link CommandQueue} has chosen for one log entry. Engine thread only. */
 final class EntryDraft {
-    /** Limit for the rows of an entry with commands of several tenants, each of which waits for the work of the others. */
+    /**
+     * Limit for the rows of an entry with commands of several tenants. It is lower than for a single tenant, because
+     * each tenant waits for the work of the others.
+     */
     static final int SHARED_ROWS_MAX = Limits.ENTRY_ROWS_MAX / 4;
 
     private final List<Queued> chosen = new ArrayList<>();
@@ -21,7 +24,10 @@ final class EntryDraft {
     private long memoryBytes;
     private boolean isShared;
 
-    /** Whether the entry can take another command. The one that reaches a limit of work is its last. */
+    /**
+     * Whether the entry can take another command. The command that reaches the limit of rows or memory is still taken,
+     * as the last one.
+     */
     boolean hasRoomFor(Queued next) {
         return rows < (isSharedWith(next) ? SHARED_ROWS_MAX : Limits.ENTRY_ROWS_MAX)
                 && memoryBytes < Limits.ENTRY_MEMORY_BYTES_MAX
@@ -36,7 +42,8 @@ final class EntryDraft {
     void add(Queued next) {
         isShared = isSharedWith(next);
         chosen.add(next);
-        // Steady keep-alives would otherwise keep a command of the largest size out of every entry.
+        // The bytes of keep-alives do not count. A steady stream of them would otherwise keep a command of the largest
+        // size out of every entry.
         bytes += next.command.priority() == Command.Priority.KEEP_ALIVE ? 0 : next.bytes;
         rows += next.work.rows();
         memoryBytes += next.work.memoryBytes();

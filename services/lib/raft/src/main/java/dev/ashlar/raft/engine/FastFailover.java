@@ -16,13 +16,15 @@ import dev.ashlar.raft.wire.Endpoint;
 
 /**
  * A follower's early election when its leader is unreachable. A crashed process refuses the next dial. A lost machine
- * refuses nothing, so the follower probes it when a heartbeat is late.
+ * refuses nothing, so the follower probes the machine when a heartbeat is late.
  *
- * <p>The follower then acts as after a whole election timeout. A failed dial or probe proves nothing, since firewalls and
- * proxies stop connections to live processes too. That is safe, because {@link Confirmations} needs no time. It deposes
- * no leader that a majority can reach, because each voter refuses candidates until its own dial or probe has failed.
+ * <p>The follower then acts as after a whole election timeout. A failed dial or probe proves nothing, since firewalls
+ * and proxies stop connections to live processes too. The early election is safe all the same, because reads depend on
+ * no clock ({@link Confirmations}). The election deposes no leader that a majority can reach, because each voter
+ * refuses candidates until its own dial or probe has failed.
  *
- * <p>A leader of 0.7.0 serves reads under a lease, so its followers first wait for their short {@link VotePromise} (S2).
+ * <p>During an upgrade, a leader that still runs 0.7.0 serves reads under a lease. Its followers therefore first wait
+ * for the short part of their vote promise ({@link VotePromise#shortNanos}, S2).
  *
  * <p>Engine thread only, except for {@link #isLeaderSilent}.
  */
@@ -38,10 +40,13 @@ final class FastFailover {
     private volatile long heardNanos;
     private boolean leaderAllows;
 
-    /** Time after the leader's last request for which its lease may last. */
+    /** For how long after its last request the leader may serve reads under a lease; 0 unless it runs 0.7.0. */
     private long leaseNanos;
 
-    /** For each candidate, the handling of its request for a pre-vote, if that came after the leader's last request. */
+    /**
+     * For each candidate that has requested a pre-vote since the leader's last request: a task that handles the
+     * candidate's request again.
+     */
     private final Map<RaftEndpoint, Runnable> earlyPreVotes = new LinkedHashMap<>();
 
     private long skippedNanos;
@@ -69,8 +74,9 @@ final class FastFailover {
     }
 
     /**
-     * Keeps a request for a pre-vote that this follower refuses for its leader's sake. Voters notice a crash at
-     * slightly different times, and the candidate would repeat its request only after a heartbeat period.
+     * Keeps a pre-vote request that this follower refuses because it still has a leader, to handle the request again
+     * after giving up that leader. Voters notice a crash at slightly different times, and the candidate would repeat
+     * its request only after a heartbeat period.
      */
     void preVoteRequested(RaftEndpoint candidate, Runnable handleAgain) {
         if (group.elections().followsLeader()) {
@@ -78,7 +84,7 @@ final class FastFailover {
         }
     }
 
-    /** Probes the leader's machine once, unless another request arrives in time. */
+    /** Probes the leader's machine once, unless the leader's next request arrives in time. */
     private void scheduleProbe() {
         if (isProbeScheduled || !leaderAllows) {
             return;
@@ -100,7 +106,10 @@ final class FastFailover {
         return engine.clockNanos() - heardNanos > timing.heartbeatNanos() * 3 / 2;
     }
 
-    /** Time by which MicroRaft's clock is ahead. MicroRaft has no other way to end its wait for a leader. */
+    /**
+     * Total time by which fast failovers have advanced MicroRaft's clock. Advancing the clock is the only way to end
+     * MicroRaft's wait for a leader.
+     */
     long skippedNanos() {
         return skippedNanos;
     }
@@ -139,8 +148,8 @@ final class FastFailover {
         List<Runnable> refused = List.copyOf(earlyPreVotes.values());
         earlyPreVotes.clear();
         refused.forEach(Runnable::run);
-        // The voters stand one by one, without a split vote. After a lease, the first one lets the others' promises
-        // end.
+        // The voters campaign one after the other, which avoids a split vote. If the leader held a lease, all of them
+        // wait a little longer, so that the vote promises of the others have expired.
         engine.schedule(leaseNanos / 10 + rank(raft, leader) * promiseNanos / 5, () -> {
             if (!group.isStopped()
                     && raft.term() == term
@@ -152,7 +161,10 @@ final class FastFailover {
         });
     }
 
-    /** Position among the remaining voters. It differs between groups, so that their new leaders spread. */
+    /**
+     * This replica's position in the order in which the remaining voters campaign. The order differs between groups, so
+     * that their new leaders spread over the nodes.
+     */
     private int rank(RaftState raft, RaftEndpoint leader) {
         List<Long> others = raft.remoteVotingMembers().stream()
                 .filter(voter -> !voter.equals(leader))

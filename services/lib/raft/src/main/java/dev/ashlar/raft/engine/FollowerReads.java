@@ -14,26 +14,28 @@ import dev.ashlar.raft.Scope;
 import dev.ashlar.raft.wire.ReadIndex;
 
 /**
- * Queue of linearizable reads on a follower, and the leader's answers to it (read index).
+ * Queue of linearizable reads on a follower, and the leader's side of the read index protocol.
  *
  * <ol>
- *   <li>The follower asks the leader for its commit index. One question covers all reads that wait when it leaves, at
- *       the end of a turn. Later reads wait for the next question: the answer may lack writes that were acknowledged
- *       before they began (S2).
- *   <li>The leader answers after a quorum has confirmed it. Its commit index then covers every acknowledged write. The
- *       question itself is the follower's confirmation, so with three voters the leader answers at once.
- *   <li>The follower applies its log up to that index, and the reads continue as soon as the state shows it.
- *   <li>Reads fail when the leader cannot be asked, does not answer within {@link #ANSWER_NANOS}, or when this state
- *       does not reach the index within {@link #STATE_NANOS}. Then all reads fail at once for {@link #PAUSE_NANOS}: the
- *       caller sends them to the leader instead.
+ *   <li>At the end of a turn, the follower requests the read index, which is the leader's commit index. One request
+ *       ({@link ReadIndex.Question}) covers all reads that wait at that time. Later reads wait for the next request:
+ *       the response may lack writes that were acknowledged before those reads began (S2).
+ *   <li>The leader responds after a quorum has confirmed its leadership. Its commit index then covers every
+ *       acknowledged write. The request itself is the follower's confirmation, so with three voters the leader responds
+ *       at once.
+ *   <li>The follower applies its log up to that index, and the reads continue as soon as that index is visible.
+ *   <li>Reads fail when no leader is reachable, when the leader refuses or does not respond within
+ *       {@link #ANSWER_NANOS}, or when the state does not reach the index within {@link #STATE_NANOS}. After a refusal
+ *       or a timeout, all reads fail at once for {@link #PAUSE_NANOS}. The caller forwards failed reads to the leader.
  * </ol>
  *
  * <p>Engine thread only; the callbacks run there as well.
  */
 final class FollowerReads {
     /**
-     * Much longer than the state may take. A busy leader would let a forwarded read wait as well, and forwarded lists would keep it
-     * busy, so that the followers would never serve them again.
+     * Timeout for the leader's response, much longer than {@link #STATE_NANOS}. A busy leader would delay a forwarded
+     * read just as much. Forwarded lists would also keep the leader busy, so that the followers would never serve lists
+     * again.
      */
     private static final long ANSWER_NANOS = 500_000_000;
 
@@ -52,7 +54,7 @@ final class FollowerReads {
 
     private record Read(Runnable ready, Consumer<Command.Failure> failed) {}
 
-    /** One question and its reads. {@code index} is 0 until the leader has answered. */
+    /** One read index request and its reads. {@code index} is 0 until the leader has responded. */
     private record Round(List<Read> reads, long askedNanos, long index, long untilNanos) {}
 
     FollowerReads(Engine engine, RaftReplica group, GroupPort port, ReadBarriers barriers) {
@@ -78,7 +80,7 @@ final class FollowerReads {
     }
 
     /**
-     * Completes the reads whose index is visible, and sends the next question. Called at the end of a turn.
+     * Completes the reads whose index is visible, and sends the next read index request. Called at the end of a turn.
      *
      * @param visibleIndex the index that readers see
      */
@@ -101,7 +103,7 @@ final class FollowerReads {
             return;
         }
         long now = engine.now();
-        // The answer repeats this time, which must name one question even if the clock stands still.
+        // The response echoes this time, which must identify one request even if the clock stands still.
         askedNanos = Math.max(now, askedNanos + 1);
         round = Optional.of(new Round(waiting, askedNanos, 0, now + ANSWER_NANOS));
         waiting = new ArrayList<>();
@@ -109,7 +111,10 @@ final class FollowerReads {
         watch();
     }
 
-    /** Checks the running round from time to time. One timer for each question would wake an idle process. */
+    /**
+     * Checks periodically whether the request in flight has timed out. A timer for each request would wake an idle
+     * process.
+     */
     private void watch() {
         if (!watching) {
             watching = true;
@@ -153,7 +158,7 @@ final class FollowerReads {
         port.execute(new CommitUpTo(group.node(), answer.index(), answer.term()));
     }
 
-    /** On the leader: answers a follower, or refuses when no quorum confirms the leadership. */
+    /** On the leader: sends the read index to a follower, or a refusal when no quorum confirms the leadership. */
     void asked(ReadIndex.Question question) {
         boolean isOfThisTerm = question.term() == group.node().state().term();
         barriers.add(

@@ -3,10 +3,10 @@ package dev.ashlar.raft.engine;
 /**
  * Staleness of a follower or learner.
  *
- * <p>A leader's request contains the commit index at send time, and echoes the latest time of this replica's clock that
- * the leader has received. Once the replica has applied everything up to that index, its state contains every write
- * acknowledged before that time. A leader echoes no time while it may have been replaced, or does not yet know which
- * writes its predecessor has acknowledged.
+ * <p>A leader's request contains the commit index at send time, and echoes a time of this replica's clock at which the
+ * leader was still confirmed by a quorum ({@link PeerClock}). Once the replica has applied everything up to that index,
+ * its state contains every write acknowledged before that time. A leader echoes no time while it may have been
+ * replaced, or does not yet know which writes its predecessor has acknowledged.
  *
  * <p>Times are in nanoseconds of the engine's clock. {@link #ageMs} is called from any thread, everything else on the
  * engine thread.
@@ -18,7 +18,10 @@ final class Freshness {
     private long echoNanos = NEVER;
     private long commitIndex;
 
-    /** The oldest request that is not visible yet. A state that always lags a little never reaches the newest one. */
+    /**
+     * The echo of the oldest request whose commit index is not visible yet. Tracking only the newest request would not
+     * do: a state that always lags a little never reaches its commit index.
+     */
     private long oldestEchoNanos = NEVER;
 
     private long oldestCommitIndex;
@@ -31,7 +34,7 @@ final class Freshness {
 
     /**
      * Records the commit index and the echoed time of a leader's request. Ignores an echo from before the start: it
-     * belongs to the previous process, whose clock may have been another.
+     * belongs to the previous process, which may have had a different clock.
      */
     void heard(long echo, long leaderCommitIndex, long nowNanos) {
         if (echo >= startNanos && echo <= nowNanos) {

@@ -21,7 +21,10 @@ final class Futures {
         }
     }
 
-    /** The outcome is known only if certainly no entry was appended, or the appended entry is gone. */
+    /**
+     * The failure to report for an error of MicroRaft. It is {@code UNKNOWN} unless the entry was certainly never
+     * appended, or has been truncated.
+     */
     static Command.Failure failureOf(Throwable error) {
         Throwable cause = unwrap(error);
         return switch (cause) {

@@ -50,8 +50,9 @@ final class GroupFactory {
     private static final Logger LOG = LoggerFactory.getLogger(GroupFactory.class);
 
     /**
-     * Log size, as a multiple of its target, from which entries of replicas that do not run are rewritten. Those
-     * replicas release no entries: with a factor of 1, a log with little else would be rewritten for ever.
+     * Size of the log, as a multiple of its target, from which the entries of replicas that do not run are rewritten at
+     * the end of the log. Those replicas release no entries: with a factor of 1, a log that consists mostly of their
+     * entries would be rewritten for ever.
      */
     private static final int IDLE_TARGETS = 2;
 
@@ -111,7 +112,7 @@ final class GroupFactory {
         long head = mark.map(SnapshotMark::index).orElse(0L);
         List<LogEntry> entries = entriesAfter(id, found, head);
         if (head < found.firstIndex() - 1 && found.initialVoters().equals(List.of(found.local()))) {
-            // A seeded group may have no entry yet, and would start empty as its only voter.
+            // A seeded group may have no entry yet. Without this check, its only voter would start with an empty state.
             throw new StateDamagedException("group " + id + ": the state is at snapshot " + head
                     + " but the log begins at index " + found.firstIndex());
         }
@@ -165,8 +166,8 @@ final class GroupFactory {
 
     /**
      * Whether the newest membership, committed or not, lists the replica as a voter. The replica's own record in the
-     * log may be older: a crash can come between the two, and a snapshot may have reverted a promotion that was never
-     * committed.
+     * log may be older: a crash can come between the membership entry and that record, and a snapshot may have reverted
+     * a promotion that was never committed.
      */
     private static boolean isVoter(StoredGroup found, Optional<SnapshotMark> mark, List<LogEntry> entries) {
         return entries.reversed().stream()
@@ -217,7 +218,8 @@ final class GroupFactory {
             RaftStoreAdapter log,
             boolean mayHaveGrantedLease,
             int snapshotEvery) {
-        // An earlier process may have made the last promise, or this one, before it reopened the replica.
+        // The last vote promise may be that of an earlier process, or that of this process before it reopened the
+        // replica.
         long withheldNanos = mayHaveGrantedLease ? Math.max(promise.inheritedNanos(), promise.nanos()) : 0;
         GroupPort port = new GroupPort(id, local, engine, timing, codec, log, transport, withheldNanos);
         SnapshotFetcher receiver =
@@ -263,7 +265,8 @@ final class GroupFactory {
     }
 
     /**
-     * Releases log entries that are durable elsewhere, and shrinks the group that holds the oldest part of the log.
+     * Releases log entries that are durable elsewhere, and frees the oldest part of the shared log from the group that
+     * pins it.
      *
      * @param idle the replicas in the log that do not run; updated when their entries are moved
      */
@@ -290,7 +293,7 @@ final class GroupFactory {
 
     /**
      * Rewrites entries of a replica that does not run. A damaged replica, or one that waits for disk space, must not
-     * pin the log of all others until the disk is full.
+     * pin the segments of the shared log until the disk is full.
      */
     private void moveIdle(int id, Map<Integer, StoredGroup> idle) {
         SharedLog log = engine.log();

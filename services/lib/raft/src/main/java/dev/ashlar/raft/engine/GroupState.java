@@ -42,7 +42,7 @@ final class GroupState implements io.microraft.statemachine.StateMachine, Intern
 
         /**
          * Called when the state no longer matches MicroRaft's view of it, while MicroRaft continues: no request may be
-         * answered any more.
+         * served any more.
          */
         void stateFailed(Exception cause);
     }
@@ -187,7 +187,8 @@ final class GroupState implements io.microraft.statemachine.StateMachine, Intern
     }
 
     /**
-     * Informs the replica: MicroRaft catches every exception of its state machine, so throwing alone would stop nothing.
+     * Stops applying and reports the failure to the replica. MicroRaft catches every exception of its state machine, so
+     * throwing alone would stop nothing.
      */
     private StateFault failed(Exception cause) {
         stop();

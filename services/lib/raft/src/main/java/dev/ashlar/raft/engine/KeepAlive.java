@@ -5,7 +5,7 @@ import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.RaftMessage;
 
 /**
- * Keep-alive response of a follower whose disk is slow.
+ * Keep-alive response of a follower whose disk is slow, or whose backlog is full ({@link Backpressure}).
  *
  * <p>The response that confirms entries waits for the disk. Without a keep-alive, a leader would take two slow disks
  * for two dead voters and step down. The keep-alive confirms no entry and does not ask for further ones.

@@ -37,7 +37,10 @@ final class LinkHandOver {
         this.flow = flow;
     }
 
-    /** Heartbeats queue behind entries, so congestion can cause an election. The alarm keeps the leadership away. */
+    /**
+     * Raises the alarm about a slow link if the leadership was lost during congestion: heartbeats queue behind entries,
+     * so congestion can cause an election. The alarm keeps leaderships from being moved back to this node.
+     */
     void leadershipLost() {
         if (congested) {
             engine.raiseLinkAlarm();
@@ -45,7 +48,7 @@ final class LinkHandOver {
         congested = false;
     }
 
-    /** A transfer is no sign of a slow link. */
+    /** Forgets the congestion: a leadership that ends by a transfer is no sign of a slow link. */
     void transferEnded() {
         congested = false;
     }

@@ -10,10 +10,12 @@ import dev.ashlar.raft.log.StoredGroup;
 
 /**
  * The log reserve: committed entries that Raft no longer needs, and that every replica keeps for the archiver. The
- * entries that MicroRaft keeps for lagging followers cannot serve for that: they last seconds, and a restart drops them.
+ * entries that MicroRaft keeps for lagging followers cannot serve for that: they last seconds, and a restart drops
+ * them.
  *
- * <p>The reserve is only a delay of {@link SharedLog#release}, so it needs no record of its own, and a version without
- * it releases the entries at its start. It knows nothing of its reader, and cannot grow because of one:
+ * <p>The reserve is only a delay of {@link SharedLog#release}, so it needs no record of its own, and a process that
+ * keeps no reserve releases the entries when it starts. The reserve does not track the archiver's position, so a slow
+ * archiver cannot make it grow:
  *
  * <ol>
  *   <li>It stays within {@link SharedLog#reserveBytes}, which shrinks with the free disk space.
@@ -45,13 +47,14 @@ record LogReserve(long entriesMax) {
                 .toArray());
         long bytesMax = log.reserveBytes();
         for (RaftReplica group : groups) {
-            // The first entry only begins a term. Its release is what unneededUntil relies on.
+            // Entry 1 is never reserved, since it only begins a term. unneededUntil relies on its release to tell that
+            // the replica restarts from a snapshot mark.
             group.log().trimReserve(share, Math.max(1, log.lastIndexBeyond(group.id(), bytesMax)));
         }
         idle.forEach((id, found) -> log.release(id, Math.min(unneededUntil(found), log.lastIndexBeyond(id, bytesMax))));
     }
 
-    /** The most entries that one group may keep, when the groups have these numbers: max-min fairness. */
+    /** The most entries that one group may keep, by max-min fairness, given the reserved entries of each group. */
     long share(long... entries) {
         long[] sorted = LongStream.of(entries).sorted().toArray();
         long left = entriesMax;
@@ -66,9 +69,9 @@ record LogReserve(long entriesMax) {
     }
 
     /**
-     * Whether the entries up to the snapshot from which a replica restarts are known to be the committed ones. They are
-     * if the log has the snapshot's last entry with its term (Raft §5.3, Log Matching). Otherwise a crash has
-     * interrupted the installation of the snapshot, and they may be those of a deposed leader.
+     * Whether the entries up to the snapshot from which a replica restarts are known to be the committed ones. That is
+     * known if the log has the snapshot's last entry with its term (Raft §5.3, Log Matching). Otherwise a crash has
+     * interrupted the installation of the snapshot, and the entries may be those of a deposed leader.
      */
     static boolean leadsTo(StoredGroup found, SnapshotMark mark) {
         long at = mark.index() - found.firstIndex();
@@ -78,8 +81,8 @@ record LogReserve(long entriesMax) {
     }
 
     /**
-     * The index up to which a replica that does not run needs no entries, whatever its state has reached. A log that
-     * has released any entry restarts from one of its marks.
+     * The index up to which a replica that does not run needs no entries, whatever its state has reached. A replica
+     * whose log has released any entry restarts from one of its snapshot marks.
      */
     private static long unneededUntil(StoredGroup idle) {
         return idle.firstIndex() == 1

@@ -28,12 +28,13 @@ import dev.ashlar.raft.wire.Entry;
  * Takes the snapshots of a replica, so that its log can be truncated.
  *
  * <ol>
- *   <li>One snapshot after a fixed number of entries, at exactly the index where MicroRaft would take its own, which
- *       then has nothing to do. MicroRaft would truncate by a count from that index. If the log already begins later,
- *       for instance after a restart, it assumes entries that are not there.
+ *   <li>One snapshot after a fixed number of entries, at exactly the index where MicroRaft would take its own, so that
+ *       MicroRaft takes none. MicroRaft would truncate by a count from that index, and would assume entries that are
+ *       not there if the log already begins later, for instance after a restart.
  *   <li>One more whenever the shared log exceeds its target size, or is too long for an empty follower
- *       ({@link ShortLog}). The entries kept for slow followers are then bounded in bytes: the usual tenth of all entries
- *       would fill the disk if they are large (S9). A follower that lacks more gets a snapshot.
+ *       ({@link ShortLog}). The entries kept for slow followers are then bounded in bytes: the usual number, a tenth of
+ *       the entries between two snapshots, would fill the disk if they are large (S9). A follower that lacks more gets
+ *       a snapshot.
  *   <li>No such extra snapshot while a peer copies the state, or is about to continue from the copy, as long as the log
  *       may grow: otherwise the copy would be outdated on arrival.
  * </ol>
@@ -68,8 +69,8 @@ final class LogTrim {
     }
 
     /**
-     * Takes a snapshot if one is due after this entry. No entry follows the removal of this replica itself, and a
-     * restart from a snapshot without it among the members would fail.
+     * Takes a snapshot if one is due after this entry. Takes none at the entry that removes this replica: no further
+     * entry follows, and a restart from a snapshot whose members lack this replica would fail.
      */
     void applied(long index) {
         if (node.getStatus() != RaftNodeStatus.TERMINATED
@@ -94,7 +95,8 @@ final class LogTrim {
     }
 
     /**
-     * Creates a snapshot for a peer. It counts as being copied from before its creation until it is closed. Any thread.
+     * Creates a snapshot for a peer. The state counts as being copied from before the snapshot's creation until the
+     * snapshot is closed. Any thread.
      */
     SnapshotFiles snapshotForPeer(StateMachine state) throws IOException {
         copies.incrementAndGet();
@@ -186,8 +188,8 @@ final class LogTrim {
     }
 
     /**
-     * The index up to which no follower of this leader needs the log, 0 on other replicas. The entry before the next
-     * request is still needed, because the request names it.
+     * The index up to which no follower of this leader needs the log, 0 on other replicas. A follower's last matching
+     * entry is still needed, because the next append request names it as the previous entry.
      */
     private static long unneededUntil(RaftState raft, long index) {
         LeaderState leader = raft.leaderState();

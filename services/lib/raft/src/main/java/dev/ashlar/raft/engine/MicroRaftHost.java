@@ -174,7 +174,8 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
             RaftReplica started = found == null
                     ? factory.create(groupId, local, voters, learners, stateMachine)
                     : factory.restore(groupId, found, stateMachine);
-            // Not earlier: after a failure, the next attempt would create a replica that has forgotten its votes.
+            // Removed only after a successful start: otherwise, after a failure, the next attempt would create a
+            // replica that has forgotten its votes.
             stored.remove(groupId);
             return started;
         });
@@ -242,7 +243,7 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
     }
 
     /**
-     * Closes a state on a thread of its own, since it may write much to the disk and would block the engine and
+     * Closes a state on a thread of its own, since closing may write much to the disk and would block the engine and
      * everything else on its thread.
      */
     private static void close(RaftReplica group, CompletableFuture<Void> done) {

@@ -38,11 +38,11 @@ public final class OfflineReplay implements AutoCloseable {
     private final Map<Integer, StoredGroup> groups;
 
     /**
-     * The end of a replica: its state and its log.
+     * The last entries of a replica's state and log.
      *
      * @param applied the last entry that the state contains
      * @param term the term of the last entry in the log. A state received as a snapshot may be ahead of the log, which
-     *     does not know the term there; then the term of the snapshot's mark, which may be lower
+     *     does not know the term there; this is then the term of the snapshot's mark, which may be lower
      * @param index the last entry in the state or the log; 0 when the replica has received nothing yet: even an empty
      *     group has the entry that began its first term
      */
@@ -97,7 +97,8 @@ public final class OfflineReplay implements AutoCloseable {
     }
 
     /**
-     * The end of a replica with a given state. Ignores marks beyond the state, because their snapshots never arrived.
+     * The {@link Tail} of a replica whose state has reached an index. Ignores marks beyond the state, because their
+     * snapshots never arrived.
      *
      * @param applied the last entry that the state contains
      */
@@ -154,7 +155,10 @@ public final class OfflineReplay implements AutoCloseable {
         return applied;
     }
 
-    /** Applies the entry that follows the applied index of a state. The caller ends the turn. */
+    /**
+     * Applies the entry that follows the applied index of a state. The caller must call {@link StateMachine#endOfTurn}
+     * later.
+     */
     public static void apply(CommittedEntry entry, StateMachine state) throws IOException {
         Object operation;
         try {

@@ -6,8 +6,8 @@ import java.util.List;
 import dev.ashlar.raft.transport.PeerTransport;
 
 /**
- * Outgoing messages. A message that confirms something (an accepted entry, a vote or a term) waits until the sync that
- * makes it durable has completed (S1).
+ * Queue of outgoing messages. A message that confirms something (an accepted entry, a vote or a term) waits until the
+ * sync that makes it durable has completed (S1).
  */
 final class Outbox {
     private final PeerTransport transport;

@@ -8,10 +8,11 @@ import io.microraft.impl.state.RaftState;
  * Counts a leader's own copy of its entries towards their commit, once the log has synced them.
  *
  * <p>With an even number of voters, MicroRaft commits with half of them. That is not safe for a new leader: a former
- * leader may have appended the removal of a voter that nobody else has seen, and the other half is then a majority of its
- * voters, which can elect it. So a new leader's first entry needs a full majority, whose members refuse every older log
- * from then on. Until that entry is committed, the leader's copy is <em>withheld</em>: it does not count, and
- * {@link GroupPort} sends entries only after their sync, so that the copy exists all the same.
+ * leader may have appended an entry that removes a voter, and that no other replica has seen. The other half is then a
+ * majority of the former leader's voters, and can elect the former leader again. So a new leader's first entry needs a
+ * full majority, whose members refuse every older log from then on. Until that entry is committed, the leader's copy is
+ * <em>withheld</em>: the copy does not count, so one more follower must store the entry, and {@link GroupPort} sends
+ * entries only after their sync, so that the copy exists all the same.
  *
  * <p>Engine thread only.
  */
@@ -45,7 +46,10 @@ final class OwnCopy {
         count();
     }
 
-    /** Counts what is synced, unless it is withheld. Must be called again when the first entry of the term is applied. */
+    /**
+     * Counts the synced entries towards their commit, unless the copy is withheld. Must be called again when the first
+     * entry of the term is applied.
+     */
     void count() {
         LeaderState leader = node.state().leaderState();
         if (leader != null

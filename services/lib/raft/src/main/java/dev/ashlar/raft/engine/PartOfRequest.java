@@ -13,9 +13,9 @@ final class PartOfRequest {
     private PartOfRequest() {}
 
     /**
-     * Keeps entries that are already stored, and entries without a payload, which fit on a full disk: the entry that
-     * begins a term has none. The response tells the leader that this follower is alive, without asking for the next
-     * entries at once.
+     * Returns the request with only the entries that are already stored, and entries without a payload, which fit on a
+     * full disk: the entry that begins a term has none. The response tells the leader that this follower is alive,
+     * without asking for the next entries at once.
      */
     static AppendEntriesRequest storedEntriesOnly(RaftNodeImpl raft, AppendEntriesRequest request) {
         long last = raft.state().log().lastLogOrSnapshotIndex();

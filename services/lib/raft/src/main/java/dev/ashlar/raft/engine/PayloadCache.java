@@ -8,8 +8,8 @@ import dev.ashlar.raft.wire.Entry;
 /** Bounds the memory for payloads of log entries over all groups. The oldest payloads are dropped first. */
 final class PayloadCache {
     /**
-     * Heap that an entry takes beside its payload: the entry, its position, its reader and the array's header. The cache
-     * keeps these alive after the log is truncated, and they outweigh the payload of a small write.
+     * Heap that an entry takes beside its payload: the entry, its position, its reader and the array's header. The
+     * cache keeps these objects alive after the log is truncated, and they outweigh the payload of a small write.
      */
     private static final int ENTRY_OVERHEAD_BYTES = 128;
 

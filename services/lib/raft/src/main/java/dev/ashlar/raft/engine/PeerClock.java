@@ -1,14 +1,17 @@
 package dev.ashlar.raft.engine;
 
 /**
- * The times of a follower's clock that its leader has received. Requests echo one of them, which tells the follower that
- * no other leader had acknowledged a write by then ({@link Freshness}). Engine thread only.
+ * The times of a follower's clock that its leader has received. The leader's requests echo one of these times, which
+ * tells the follower that no other leader had acknowledged a write by then ({@link Freshness}). Engine thread only.
  */
 final class PeerClock {
     private long newest;
     private long newestReceivedNanos;
 
-    /** An older time, or 0. With more than four voters, or on a learner, the newest is never confirmed yet. */
+    /**
+     * An earlier time of the follower, or 0. With more than four voters, or for a learner, the newest time is not
+     * confirmed yet when the leader sends its next request, since that takes a later response of another voter.
+     */
     private long older;
 
     private long olderReceivedNanos;
@@ -23,7 +26,7 @@ final class PeerClock {
     }
 
     /**
-     * Returns a time at which this replica was certainly the only leader, or 0.
+     * Returns a time of the follower's clock at which no newer leader existed, or 0.
      *
      * @param confirmedNanos send time of the newest request that the rest of a quorum has responded to
      */

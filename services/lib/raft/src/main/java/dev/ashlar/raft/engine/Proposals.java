@@ -9,8 +9,8 @@ import dev.ashlar.raft.wire.Operation;
 
 /**
  * Proposes the commands of a group. Commands wait in a {@link CommandQueue} and become one log entry when fewer than
- * {@link CommandQueue#IN_FLIGHT_MAX} entries are in flight. A submitter wakes the engine only when no entry is in
- * flight that will check the queue at its end.
+ * {@link CommandQueue#IN_FLIGHT_MAX} entries are in flight. A submitter does not wake the engine while that limit is
+ * reached, because the engine checks the queue when an entry completes.
  *
  * <p>{@link #submit} is called from any thread, everything else on the engine thread.
  */
@@ -72,12 +72,13 @@ final class Proposals {
             if (entry.isValidIn(term)) {
                 propose(entry);
             } else {
-                // This needs a change of leaders during a submission, so the other commands may as well be retried.
+                // A command was checked in another term. That takes a change of leaders during its submission and is
+                // rare, so all commands of the entry fail, and can be retried.
                 queue.completed(entry);
                 entry.batch().origins().forEach(command -> command.failed(Command.Failure.NOT_LEADER));
             }
         }
-        // The end of an entry in flight checks the queue again.
+        // The engine checks the queue again when an entry in flight completes.
         posted.set(true);
     }
 
@@ -94,8 +95,8 @@ final class Proposals {
     }
 
     /**
-     * Fails all queued commands because this replica is not the leader. Entries in flight may never end, so the next
-     * submitter wakes the engine.
+     * Fails all queued commands because this replica is not the leader. Entries in flight may never complete, so the
+     * next submitter wakes the engine.
      */
     void refuse() {
         posted.set(false);

@@ -80,7 +80,7 @@ final class RaftStoreAdapter implements RaftStore {
     }
 
     /**
-     * Keeps unneeded entries from now on.
+     * Turns the {@link LogReserve} on: entries that Raft no longer needs stay until {@link #trimReserve}.
      *
      * @param releasedBefore the last entry that the log has released
      */
@@ -99,8 +99,8 @@ final class RaftStoreAdapter implements RaftStore {
     }
 
     /**
-     * Initializes the adapter of a replica that was found in the log, with its group record, these marks and no entries
-     * up to {@code head}, except a reserve.
+     * Initializes the adapter of a replica that was found in the log, with its group record and these snapshot marks.
+     * The replica restarts from the snapshot at {@code head}, so entries up to that index stay only as a reserve.
      *
      * @param leadsToHead see {@link LogReserve#leadsTo}
      */
@@ -132,7 +132,7 @@ final class RaftStoreAdapter implements RaftStore {
         return damage;
     }
 
-    /** Number of the sync for the newest term, vote or member kind. */
+    /** Number of the sync for the newest term, vote or change between learner and voter. */
     long termSync() {
         return termSync;
     }
@@ -202,7 +202,7 @@ final class RaftStoreAdapter implements RaftStore {
     /**
      * Writes all entries or, when the disk is full, none: MicroRaft then forgets all of them and will write them again.
      *
-     * @throws NoRoom when the disk is full
+     * @throws DiskFull when the disk is full
      */
     @Override
     public void persistLogEntries(List<LogEntry> entries) {
@@ -227,8 +227,8 @@ final class RaftStoreAdapter implements RaftStore {
     }
 
     /**
-     * Writes the mark of a snapshot that this replica took. Skips the mark if the log would have to drop the one that a
-     * restart needs. Nothing is lost: a restart only commits again from an earlier index.
+     * Writes the mark of a snapshot that this replica took. Skips the mark if the log would have to drop the mark that
+     * a restart needs. Nothing is lost: a restart only commits again from an earlier index.
      */
     @Override
     public void persistSnapshotChunk(SnapshotChunk chunk) {
@@ -312,7 +312,7 @@ final class RaftStoreAdapter implements RaftStore {
     @Override
     public void flush() {}
 
-    /** Whether the next mark would displace the one from which a restart begins, or may soon begin. */
+    /** Whether writing another mark would displace the oldest one, from which a restart begins, or may soon begin. */
     private boolean needsOldestMark() {
         if (marks.size() < SharedLog.MARKS_KEPT) {
             return false;
@@ -346,7 +346,8 @@ final class RaftStoreAdapter implements RaftStore {
         }
         stateDurable = Math.max(stateDurable, index);
         truncatedUntil = Math.max(truncatedUntil, index);
-        // MicroRaft also installs the snapshot from which it restarts, where the log has only committed entries.
+        // MicroRaft also installs the snapshot from which it restarts. The entries up to that snapshot are committed,
+        // so they may stay as the reserve.
         if (!keepsReserve || index > committed.lastIndex()) {
             releaseUntil(index);
         }
@@ -376,8 +377,8 @@ final class RaftStoreAdapter implements RaftStore {
     }
 
     /**
-     * The disk has no space for an entry. This is an Error because MicroRaft ends the replica after any exception of
-     * its store, but fails only the one request after an error.
+     * The disk has no space for an entry. This is an {@link Error} because MicroRaft ends the replica after any
+     * exception of its store, but after an {@code Error} fails only the one request.
      */
     static final class DiskFull extends Error {
         private static final long serialVersionUID = 1;

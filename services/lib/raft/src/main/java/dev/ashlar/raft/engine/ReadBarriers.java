@@ -17,8 +17,8 @@ import dev.ashlar.raft.Command;
  *
  * <ol>
  *   <li>A read waits until a quorum has confirmed the leadership after its arrival ({@link Confirmations}).
- *   <li>It continues at the end of that turn, when the committed entries are visible, unless its scope waits for the
- *       apply thread.
+ *   <li>It continues at the end of that turn, when the committed entries are visible, unless an entry that changes its
+ *       scope waits for the apply thread.
  *   <li>It fails when the replica no longer leads, or applies no entries.
  * </ol>
  *
@@ -38,7 +38,10 @@ final class ReadBarriers {
     /** The leader's own reads, in the order of their arrival. */
     private final Deque<Read> unconfirmed = new ArrayDeque<>();
 
-    /** Followers' questions for the read index. They need one voter less, so they do not queue behind other reads. */
+    /**
+     * Followers' requests for the read index. Such a request counts as its sender's confirmation and needs one voter
+     * less, so it does not queue behind the leader's own reads.
+     */
     private final Deque<Read> questions = new ArrayDeque<>();
 
     private final Queue<Confirmed> confirmed = new PriorityQueue<>(Comparator.comparingLong(Confirmed::index));

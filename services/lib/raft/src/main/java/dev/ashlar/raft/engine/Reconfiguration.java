@@ -10,8 +10,8 @@ import dev.ashlar.raft.Member;
 import dev.ashlar.raft.wire.Endpoint;
 
 /**
- * Changes of a group that others request: leadership transfers and membership changes, one at a time. A change that is
- * already committed succeeds at once, so a caller that does not know the outcome may repeat it.
+ * Runs the leadership transfers and membership changes that callers request, one at a time. A change that is already
+ * committed succeeds at once, so a caller that does not know the outcome may repeat it.
  *
  * <p>May be called from any thread. The future completes on the engine thread, or fails there with an
  * {@link IllegalStateException} that gives the reason.
@@ -50,7 +50,7 @@ final class Reconfiguration {
             if (group.isStopped()) {
                 done.completeExceptionally(new IllegalStateException("the replica has stopped"));
             } else if (leadership.isTransferring()) {
-                // MicroRaft asks the target again, and fails when the target is no longer a member.
+                // MicroRaft retries a transfer, and the retry would fail if the target were no longer a member.
                 done.completeExceptionally(new IllegalStateException(
                         group.local() + " is transferring the leadership; retry, or ask the next leader"));
             } else {
@@ -66,7 +66,8 @@ final class Reconfiguration {
         if (mode == MembershipChangeMode.REMOVE_MEMBER
                 && endpoint.equals(node.getLocalEndpoint())
                 && node.state().role() == RaftRole.LEADER) {
-            // MicroRaft would still count the removed leader among the voters that confirm a read (S2).
+            // A leader never removes itself, so it is always one of the voters that confirm a read (S2). MicroRaft's
+            // own reads would still count a removed leader among those voters.
             done.completeExceptionally(
                     new IllegalStateException(member + " is the leader: transfer the leadership before removing it"));
         } else if (isCommitted(node, endpoint, mode)) {

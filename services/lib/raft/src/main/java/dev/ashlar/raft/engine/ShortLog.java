@@ -13,22 +13,22 @@ import dev.ashlar.raft.wire.Entry;
 
 /**
  * Finds the end of a follower's log in one step (Raft §5.3, "conflict index"). This is a workaround for MicroRaft,
- * which goes back by one entry for each rejected request: a new replica of a shard with 25,000 entries cost 25,000
- * round trips before its first entry, and so did a store that came back 25,000 entries later to a newly elected leader.
+ * which goes back by one entry for each rejected request: a follower that lacks 25,000 entries would need 25,000 round
+ * trips before it gets the first one. That affects a new replica, and a store that returns to a newly elected leader.
  *
  * <ol>
  *   <li>A follower whose log ends before the previous entry of a request sends an additional rejection first, for the
- *       request that would leave a gap of one entry: {@link #hint}. That rejection is correct as well and needs no new
- *       format.
+ *       request that would leave a gap of one entry: {@link #hint}. That rejection is correct as well and needs no
+ *       message type of its own.
  *   <li>A leader that receives a rejection below its next index continues from there at once: {@link #applyRefusal}.
  *       MicroRaft takes one more step back, to the follower's end.
  *   <li>If the follower has nothing and the log is long, the leader truncates the log, so that MicroRaft offers a
- *       snapshot: {@link #needsSnapshot}. Applying entries costs many times as much as receiving their result.
+ *       snapshot: {@link #needsSnapshot}. Applying entries costs many times as much as receiving the resulting state.
  * </ol>
  *
- * <p>Where an entry differs instead of missing, MicroRaft goes back by one as before: these are the few entries that
- * nobody acknowledged. The next request verifies as usual that the logs match, so a late or wrong hint costs one round
- * trip and nothing else. Engine thread only.
+ * <p>Where the follower has conflicting entries instead of none, MicroRaft still goes back by one entry at a time:
+ * these are the few entries that nobody acknowledged. The next request verifies as usual that the logs match, so a late
+ * or wrong hint costs one round trip and nothing else. Engine thread only.
  */
 final class ShortLog {
     /** Size of the longest log that an empty follower replays. */
@@ -53,7 +53,9 @@ final class ShortLog {
                 .build());
     }
 
-    /** On the leader: whether a rejection is that of the first entry, and the applied entries are too many to replay. */
+    /**
+     * On the leader: whether a rejection is that of the first entry, and the applied entries are too many to replay.
+     */
     static boolean needsSnapshot(RaftState raft, AppendEntriesFailureResponse refusal) {
         RaftLog log = raft.log();
         if (raft.leaderState() == null || refusal.getTerm() != raft.term() || refusal.getExpectedNextIndex() != 2) {
@@ -66,7 +68,10 @@ final class ShortLog {
         return bytes > REPLAY_BYTES_MAX;
     }
 
-    /** On the leader: called before MicroRaft handles the rejection. */
+    /**
+     * On the leader: lowers the follower's next index to the rejected one. Called before MicroRaft handles the
+     * rejection.
+     */
     static void applyRefusal(RaftState raft, AppendEntriesFailureResponse refusal) {
         LeaderState leader = raft.leaderState();
         if (leader == null || refusal.getTerm() != raft.term()) {

@@ -27,21 +27,21 @@ import dev.ashlar.raft.transport.SnapshotDirectory;
  * Fetches the files of a snapshot before MicroRaft installs it.
  *
  * <ol>
- *   <li>The leader offers a snapshot, MicroRaft asks for its only chunk, and the leader sends the chunk, which is a
- *       mere reference. {@link Inbox} passes that message to this class first. It is dropped until the files have
+ *   <li>The leader offers a snapshot, MicroRaft asks for its only chunk, and the leader sends the chunk, which contains
+ *       no data. {@link Inbox} passes that message to this class first. The message is dropped until the files have
  *       arrived; the leader repeats it.
  *   <li>The first such message starts a stream from the leader into a directory of its own. The files contain the state
  *       at an index at or above the snapshot's, which is just as good: the state skips the entries in between. No
- *       stream starts before the end of the last one is known here. A stream that failed for lack of disk space is not
- *       repeated until there is space. Each file is verified on arrival; after damage, {@link SnapshotSources} names
- *       another sender.
+ *       stream starts before the engine thread has handled the end of the previous one. A stream that failed for lack
+ *       of disk space is not repeated until there is space. Each file is verified on arrival; after damage,
+ *       {@link SnapshotSources} names another sender.
  *   <li>If the leader truncates its log meanwhile, the received files may be older than its next snapshot. The same
  *       directory then receives the changed files, repeatedly, until the copy is new enough. Each time fewer files have
  *       changed.
  *   <li>When the files are complete, the mark of the snapshot is written to the log. Once the mark is durable, the next
  *       repetition of the message is let through: MicroRaft installs the snapshot, and the state takes over the
- *       directory. If the disk is full by then, or the apply thread has the state, a later repetition does; the files
- *       stay.
+ *       directory. If the disk is full by then, or the apply thread is using the state, the files stay, and a later
+ *       repetition installs them.
  * </ol>
  *
  * <p>A crash at any point leaves either the old state and an unused mark, or the new state and its mark. One instance
@@ -65,8 +65,8 @@ final class SnapshotFetcher {
     private static final long PAUSE_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /**
-     * Counter for the names of directories. It belongs to the process, since a deletion in the background may outlast its
-     * replica. A replica that is started again must not receive files in the directory that is being deleted.
+     * Counter for the names of directories. It belongs to the process, since a deletion in the background may outlast
+     * its replica. A replica that is started again must not receive files in the directory that is being deleted.
      */
     private static final AtomicLong DIRECTORIES = new AtomicLong();
 
@@ -81,7 +81,10 @@ final class SnapshotFetcher {
     /** Disk space that the last snapshot needed and did not find; 0 when it fitted. */
     private long neededBytes;
 
-    /** The reported value. It stays true until a snapshot has arrived, not only until the next stream starts. */
+    /**
+     * Whether a snapshot did not fit on the disk, for the status. Stays true until a snapshot has arrived, not only
+     * until the next stream starts.
+     */
     private volatile boolean lacksDiskSpace;
 
     /** Directory in which files are arriving or have arrived. */
@@ -203,9 +206,9 @@ final class SnapshotFetcher {
     }
 
     /**
-     * Starts a pause if the files are older than the snapshot offered before the stream began. They are useless, and
-     * the next ones will most likely be the same. Newer offers that arrived during the stream do not count: the next
-     * stream brings the changes.
+     * Starts a pause if the files are older than the snapshot offered before the stream began. Such files are useless,
+     * and those of the next stream will most likely be the same. Newer offers that arrived during the stream do not
+     * count: the next stream brings the changes.
      */
     private void pauseAfter(long index, long offered, int group, String fromNode) {
         if (index >= offered) {
@@ -248,7 +251,7 @@ final class SnapshotFetcher {
                 state::verifyReceived);
     }
 
-    /** Any thread. Ignores files that vanish meanwhile. */
+    /** Size of the snapshot files received so far. Ignores files that vanish meanwhile. Any thread. */
     long receivedBytes() {
         File[] files = arriving.map(SnapshotDirectory::path)
                 .map(Path::toFile)
@@ -258,8 +261,8 @@ final class SnapshotFetcher {
     }
 
     /**
-     * Periodic work: deletes received files once the replica has applied the offered index. It may have done so without
-     * the files, from another leader's log.
+     * Periodic work: deletes received files once the replica has applied the offered index. The replica may have done
+     * so without the files, from another leader's log.
      */
     void housekeep(RaftReplica group) {
         if (fetching || group.node().state().lastApplied() < offeredIndex) {

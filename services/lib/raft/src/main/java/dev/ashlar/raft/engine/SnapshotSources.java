@@ -16,7 +16,10 @@ import dev.ashlar.raft.wire.Endpoint;
  * again. A leader whose apply thread hangs never reaches the snapshot that it offers. Engine thread only.
  */
 final class SnapshotSources {
-    /** Outdated snapshots in a row after which the sender is avoided. One heavy entry can cause fewer. */
+    /**
+     * Outdated snapshots in a row after which the sender is avoided. The limit tolerates a healthy sender that lags
+     * while it applies one heavy entry.
+     */
     private static final int OUTDATED_MAX = 3;
 
     private final Set<String> avoided = new HashSet<>();
@@ -36,8 +39,8 @@ final class SnapshotSources {
     }
 
     /**
-     * Records a stream that brought no usable snapshot. Only a lasting fault ends the preference for the leader, because
-     * a change of the source discards the files received so far.
+     * Records a stream that brought no usable snapshot. Only a lasting fault ends the preference for the leader,
+     * because a change of the source discards the files received so far.
      */
     void failed(String node, boolean isLasting) {
         if (isLasting || !avoided.isEmpty()) {

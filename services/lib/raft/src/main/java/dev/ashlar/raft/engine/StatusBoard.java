@@ -88,7 +88,7 @@ final class StatusBoard {
         if (role != GroupStatus.Role.LEADER && status.role() == GroupStatus.Role.LEADER) {
             leadershipLost.run();
         }
-        // A replica mostly learns a new term first, by a request for its vote, and the leader in a later turn.
+        // A replica usually learns a new term first, by a request for its vote, and the leader in a later turn.
         if (raft.leader() != null && raft.term() != ledTerm) {
             ledTerm = raft.term();
             leaderChanges.incrementAndGet();

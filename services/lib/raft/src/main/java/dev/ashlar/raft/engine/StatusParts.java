@@ -16,7 +16,7 @@ import dev.ashlar.raft.Member;
 import dev.ashlar.raft.wire.Endpoint;
 
 /**
- * Builds the status of a replica. Every heartbeat of every group passes through here, so unchanged parts are reused.
+ * Builds the status of a replica. This class runs for every heartbeat of every group, so unchanged parts are reused.
  * Engine thread only.
  */
 final class StatusParts {

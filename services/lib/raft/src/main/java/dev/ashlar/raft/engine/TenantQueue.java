@@ -10,7 +10,9 @@ import dev.ashlar.raft.CommandCosts;
 
 /** The queued commands of one tenant, and the apply time that it has used. Guarded by its {@link CommandQueue}. */
 final class TenantQueue {
-    /** Apply time from which a command is alone in flight. */
+    /**
+     * Apply time of a tenant's recent range commands above which its next one counts as heavy, and is alone in flight.
+     */
     private static final long HEAVY_NANOS = 20_000_000;
 
     /** Estimated apply time of a row, and the time to replicate and write a byte. */
@@ -47,7 +49,7 @@ final class TenantQueue {
 
     final Deque<Queued> keepAlives = new ArrayDeque<>();
 
-    /** Commands whose order a measurement has fixed, so that no expiry overtakes them. */
+    /** Commands that were passed to a measurement. Their order is fixed, so that no expiry command overtakes them. */
     private final Deque<Queued> fixed = new ArrayDeque<>();
 
     private final Deque<Queued> expiries = new ArrayDeque<>();
@@ -63,13 +65,16 @@ final class TenantQueue {
     /** Proposed commands that are not visible yet, without keep-alives. */
     int inFlight;
 
-    /** Virtual time at which the next command starts. It orders the tenants, and is constant while it does. */
+    /**
+     * Virtual start time of the next command, which orders the tenants. It must not change while the tenant is in the
+     * priority queue of {@link CommandQueue}.
+     */
     long startNanos;
 
     /** Apply time beyond the estimates, which {@link #startNanos} does not include yet. */
     long unchargedNanos;
 
-    /** Apply time of the latest commands over ranges. */
+    /** Decaying maximum of the apply times of this tenant's range commands. */
     private long rangeNanos;
 
     /** Arrival of the latest command. */
@@ -119,7 +124,7 @@ final class TenantQueue {
                 : !expiries.isEmpty() ? expiries.removeLast() : keepAlives.removeLast();
     }
 
-    /** Fixes the order of the next commands, about an entry of them, and returns them. */
+    /** Fixes the order of the next commands, about as many as fill one entry, and returns them for a measurement. */
     List<Queued> fix() {
         if (fixed.isEmpty()) {
             long size = 0;
@@ -135,13 +140,13 @@ final class TenantQueue {
         return queued.work.isHeavy() || (isRange(queued) && rangeNanos > HEAVY_NANOS);
     }
 
-    /** Charges a proposed command by its size. */
+    /** Charges the tenant for a proposed command, by its estimated apply time and its size. */
     void proposed(Queued queued) {
         inFlight++;
         startNanos += estimatedNanos(queued) + BYTE_NANOS * queued.bytes;
     }
 
-    /** Corrects the charge by the measured apply time. */
+    /** Charges the tenant for the part of a command's actual apply time that exceeds the estimate. */
     void completed(Queued queued) {
         inFlight--;
         long nanos = queued.command.appliedNanos();
@@ -151,7 +156,10 @@ final class TenantQueue {
         }
     }
 
-    /** A range may be as short as the queue of a lock, so it is charged when it has been applied. */
+    /**
+     * Estimated apply time of a command. A range command declares the maximum number of rows, but may cover only a few
+     * keys, such as the waiters of a lock. So it counts as one row here, and {@link #completed} charges the rest.
+     */
     private static long estimatedNanos(Queued queued) {
         return ROW_NANOS * (isRange(queued) ? 1 : queued.work.rows());
     }

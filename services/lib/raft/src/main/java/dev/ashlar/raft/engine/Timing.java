@@ -30,7 +30,7 @@ final class Timing {
      */
     private static final int PENDING_ENTRIES_MAX = 1_024;
 
-    /** Period of MicroRaft's reports, which nobody reads. */
+    /** Period of MicroRaft's reports, which Ashlar does not use. */
     private static final int REPORT_PERIOD_SECS = 3_600;
 
     private final long heartbeatMs;
@@ -109,8 +109,8 @@ final class Timing {
     }
 
     /**
-     * {@code delayNanos}, shifted by at most half a period to a common heartbeat time, so that the process does not
-     * wake up once more.
+     * Returns {@code delayNanos}, shifted by at most half a period to a common heartbeat time, so that the timer causes
+     * no additional wake-up of the process.
      */
     long alignedToHeartbeat(long nowNanos, long delayNanos) {
         long period = heartbeatNanos();

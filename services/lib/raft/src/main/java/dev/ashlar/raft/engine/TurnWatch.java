@@ -13,12 +13,13 @@ import org.slf4j.LoggerFactory;
  * Measures the turns of an engine and their delays.
  *
  * <ol>
- *   <li>A turn is slow when it delays heartbeats and responses. The log shows its steps, at most every 30 seconds.
+ *   <li>A turn is slow when it delays heartbeats and responses. The durations of its steps are logged, at most every 30
+ *       seconds.
  *   <li>A turn may start late: the machine is overloaded, the process was paused, or its event loop was busy. Messages
  *       of peers were not received meanwhile, so this time does not count as their silence. {@link #awakeNanos} omits
- *       it, except for a bounded part of each delay. Without that part, the clock of a process whose turns are always
- *       late would almost stand still, and a voter that is merely busy would keep following a dead leader. The clock
- *       never runs faster than real time, so it may measure how long a vote is refused.
+ *       this time, except for a bounded part of each delay. Without that part, the clock of a process whose turns are
+ *       always late would almost stand still, and a voter that is merely busy would keep following a dead leader. The
+ *       clock never runs faster than real time, so it never shortens a {@link VotePromise}.
  * </ol>
  *
  * <p>Times are on the engine's clock. {@link #slowTurns}, {@link #longestNanos} and {@link #silenceNanos} are called
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class TurnWatch {
     private static final Logger LOG = LoggerFactory.getLogger(TurnWatch.class);
 
-    /** Far longer than an ordinary turn, and well below a heartbeat period. */
+    /** Duration from which a turn is slow: far longer than an ordinary turn, and well below a heartbeat period. */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** Part of each delay that counts as time in which peers could be heard: the ordinary delay on a loaded machine. */

@@ -34,7 +34,7 @@ final class Unverified {
         }
     }
 
-    /** The state of the replica that the rule reads. */
+    /** The parts of the replica's own Raft state that the rule needs. */
     record Own(
             RaftEndpoint endpoint, RaftRole role, int term, BaseLogEntry last, Collection<RaftEndpoint> otherVoters) {}
 

@@ -10,8 +10,9 @@ import dev.ashlar.raft.Scope;
 /**
  * The index that readers of a replica see, and the index that a linearizable read of each {@link Scope} needs.
  *
- * <p>A follower may show a committed entry before the leader does. So the leader records every entry that it does not
- * write in the turn of its commit, before the messages of that turn leave (S2). Other entries need no record.
+ * <p>A committed entry may become visible on a follower before it does on the leader, and later reads on the leader
+ * must not miss it (S2). So the leader records as <em>deferred</em> every entry that it does not write in the turn of
+ * its commit, before the messages of that turn leave. Other entries need no record.
  *
  * <p>The engine thread writes; any thread may read.
  */

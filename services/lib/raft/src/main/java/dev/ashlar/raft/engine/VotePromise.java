@@ -13,14 +13,15 @@ import dev.ashlar.common.disk.DurableFile;
 import dev.ashlar.raft.transport.PeerPromise;
 
 /**
- * The time for which the voters of this process withhold their votes after a request of their leader. Peers learn it in
- * the handshake, and the lease of a leader of 0.7.0 relies on it (S2). Leaders of this version hold no lease.
+ * The time for which the voters of this process withhold their votes after a request of their leader. Peers learn this
+ * time in the handshake. Leaders of this version hold no lease, but during an upgrade the lease of a leader that still
+ * runs 0.7.0 relies on the promise (S2).
  *
  * <p>A promise outlives its process, and the next process may have a shorter election timeout. So the data directory
- * records a promise before it is made. No file stands for the default.
+ * records a promise before it is made. A missing file means {@link #DEFAULT_NANOS}.
  *
  * @param nanos the promise of this process: its election timeout, or less if that could not be recorded
- * @param inheritedNanos the longest promise of an earlier process that may still be running at the start
+ * @param inheritedNanos the longest promise of an earlier process that may still be in force when this process starts
  * @param fastFailover whether followers may replace the leaders of this process by a {@link FastFailover}
  */
 record VotePromise(Path file, long nanos, long inheritedNanos, boolean fastFailover) {
@@ -37,7 +38,10 @@ record VotePromise(Path file, long nanos, long inheritedNanos, boolean fastFailo
                 file, wanted <= inherited || write(file, wanted) ? wanted : inherited, inherited, fastFailover);
     }
 
-    /** The part of a promise that also holds in a {@link FastFailover}: 200 ms of 1.5 s. Peers rely on this ratio. */
+    /**
+     * The part of a promise that holds even in a {@link FastFailover} from a leader with a lease: 200 ms of 1.5 s.
+     * Peers rely on this ratio.
+     */
     static long shortNanos(long promiseNanos) {
         return promiseNanos / 15 * 2;
     }
@@ -46,7 +50,10 @@ record VotePromise(Path file, long nanos, long inheritedNanos, boolean fastFailo
         return new PeerPromise(nanos, fastFailover, false);
     }
 
-    /** Spares the next process the wait for the inherited promise, which must have expired. Blocks on the disk. */
+    /**
+     * Records this process's shorter promise, so that the next process does not wait for the inherited one. Must only
+     * be called after the inherited promise has expired. Blocks on the disk.
+     */
     void forgetInherited() {
         if (nanos < inheritedNanos) {
             write(file, nanos);

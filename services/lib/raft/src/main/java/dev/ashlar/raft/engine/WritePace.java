@@ -9,8 +9,8 @@ import dev.ashlar.raft.wire.Operation;
  * Decides when a replica writes its applied entries, which makes them visible to readers.
  *
  * <ol>
- *   <li>At the end of the turn if somebody waits: a client for an outcome, or a reader, which a leader may have at any
- *       time and a follower has while {@link FollowerReads} wait for the state (S2).
+ *   <li>At the end of the turn if somebody waits: a client for an outcome, or a reader (S2). A leader may have readers
+ *       at any time. A follower has readers while {@link FollowerReads} wait for the state.
  *   <li>A follower writes at once after an idle period, and otherwise every {@link #PERIOD_NANOS}, so that several
  *       entries share one write. With many shards and few clients an entry contains one or two commands, and most of
  *       the cost of a write does not depend on its size.
@@ -46,7 +46,10 @@ final class WritePace {
                 operation instanceof Operation.Batch batch && !batch.origins().isEmpty();
     }
 
-    /** Called after the applied index moved without an operation: a snapshot at that index must contain it. */
+    /**
+     * Makes a write due although no commands were applied. Either the applied index has moved past an entry without
+     * commands, and a snapshot at that index must contain the new applied index, or a full disk has failed a write.
+     */
     void advanced() {
         due = true;
     }
