@@ -26,8 +26,9 @@ import dev.ashlar.store.kv.row.Rows;
 import dev.ashlar.store.kv.row.ShardCounters;
 
 /**
- * Deletes the past from a copy of a shard: the history, remembered responses, locks, older versions and deleted keyspaces
- * (ADR 011). The copy can no longer follow a log. Blocks, and writes in bounded steps.
+ * Deletes from a checkpoint of a shard the rows that a backup must not contain: the history, stored responses, locks,
+ * older versions and deleted keyspaces (ADR 011). The scrubbed checkpoint can no longer apply the shard's log. The
+ * scrub blocks, and writes in bounded steps.
  */
 public final class CheckpointScrub {
     private static final int STEP_ROWS = 2_000;
@@ -51,7 +52,7 @@ public final class CheckpointScrub {
     }
 
     /**
-     * Deletes the rows, and rewrites all table files. RocksDB's manifest still names the first and last keys of the old
+     * Deletes the rows, and rewrites all SST files. RocksDB's manifest still names the first and last keys of the old
      * files until the state is opened again.
      */
     public void run() throws IOException {
@@ -61,7 +62,7 @@ public final class CheckpointScrub {
         awaitCompaction(state.compactions().requestNow(new byte[] {0}, new byte[] {(byte) 0xff}));
     }
 
-    /** Deletes the rows that a seeded cluster must not have, and returns the numbers of the tables that remain. */
+    /** Deletes the rows that a seeded cluster must not have, and returns the numbers of the MVCC tables that remain. */
     List<Integer> deletePast() throws IOException {
         List<Integer> numbers = new ArrayList<>(hasKeyspaces ? settleKeyspaces() : List.of());
         if (state.reader().keyTable().row().stream().anyMatch(row -> row.getKeyspace() == Keyspaces.UNLISTED)) {
@@ -117,7 +118,7 @@ public final class CheckpointScrub {
         entries.apply(KeyspaceCommand.newBuilder().setKeyspace(number).setCleaning(Cleaning.getDefaultInstance()));
     }
 
-    /** Closing the state cancels a compaction that the check has given up. */
+    /** Waits for a compaction. If {@link #check} throws meanwhile, the compaction runs on until the state is closed. */
     private void awaitCompaction(Future<Void> compaction) throws IOException {
         while (true) {
             try {
@@ -148,7 +149,10 @@ public final class CheckpointScrub {
         void write(Table.Changing rows, byte[] row, byte[] value) throws IOException;
     }
 
-    /** Deletes each row of a kind. The direction keeps the scan from meeting the replacements of that kind. */
+    /**
+     * Deletes each row of a kind, and lets {@code replacement} write a new row. The caller chooses the direction so
+     * that the scan does not meet the new rows.
+     */
     void replaceRows(byte kind, boolean isBackward, Replacement replacement) throws IOException {
         replaceRows(new byte[] {kind}, new byte[] {(byte) (kind + 1)}, isBackward, replacement);
     }
@@ -160,7 +164,7 @@ public final class CheckpointScrub {
             byte[] from = next.get();
             next = state.edit(rows -> {
                 List<Map.Entry<byte[], byte[]>> found = new ArrayList<>();
-                // Only an expiry's value is needed. A row of the history can have 49 MiB.
+                // Keep the value only for rows of the expiry index. A row of the history can have 49 MiB.
                 Table.Visitor collect = (row, value) ->
                         found.add(Map.entry(row, row[0] == Rows.EXPIRY ? value : row)) && found.size() < STEP_ROWS;
                 if (isBackward) {

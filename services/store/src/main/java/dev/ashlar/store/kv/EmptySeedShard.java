@@ -23,7 +23,7 @@ public final class EmptySeedShard {
     private final KvStateMachine state;
     private final SeedEntries entries;
 
-    /** Gives a new state its key table, and the revision that follows the clock. */
+    /** Creates the key table in a new state, and raises the shard's revision to a value derived from the clock. */
     public EmptySeedShard(KvStateMachine state, int shards, long nowMs) throws IOException {
         this.state = state;
         this.entries = new SeedEntries(state);
@@ -33,7 +33,7 @@ public final class EmptySeedShard {
         entries.apply(new KvCommand.Raise(BackupReader.revisionAfter(0, nowMs)));
     }
 
-    /** Creates and closes the keyspaces, which belong into shard 0. */
+    /** Creates and closes the keyspaces, which exist only in shard 0. */
     public void closeKeyspaces(EmptySeed seed) throws IOException {
         for (EmptySeed.Keyspace keyspace : seed.keyspaces()) {
             entries.apply(KeyspaceCommand.newBuilder()

@@ -12,9 +12,9 @@ import dev.ashlar.store.kv.row.ExpiryFront;
 import dev.ashlar.store.kv.row.Rows;
 
 /**
- * Search for keys and locks that expire, in the rows that are sorted by expiry time. It has no clock: the time is an
- * argument. Each search begins where no earlier row can be ({@link ExpiryFront}). Searches run on any thread except the
- * engine's.
+ * Search for keys and locks that expire, in the expiry indexes, whose rows are sorted by time. It has no clock: the
+ * time is an argument. Each search begins where no earlier row can be ({@link ExpiryFront}). Searches run on any thread
+ * except the engine's.
  */
 final class Expiries {
     /** Access to a range of rows. */
@@ -66,7 +66,8 @@ final class Expiries {
     }
 
     /**
-     * Returns what a leader proposes at a given time: at most {@code max} commands, the earliest of each kind first.
+     * Returns at most {@code max} expiry commands that are due at {@code nowMs}, for the leader to propose: the
+     * earliest of each kind first.
      */
     List<KvCommand> due(long nowMs, int max) throws IOException {
         List<KvCommand> due = new ArrayList<>();
@@ -101,7 +102,7 @@ final class Expiries {
         return iterator.isValid() ? Rows.expiresAtMs(iterator.key()) : Long.MAX_VALUE;
     }
 
-    /** Runs a visit whose iterator is at the first row. */
+    /** Calls {@code visit} with an iterator at the earliest row of an expiry index. */
     private <T> T search(Kind kind, Visit<T> visit) throws IOException {
         searching.lock();
         try {

@@ -19,21 +19,21 @@ import dev.ashlar.store.kv.row.Rows;
 import dev.ashlar.store.kv.row.ShardCounters;
 
 /**
- * Idempotency window: the answers to requests with an idempotency key, so that a retry is applied once and gets the
- * first answer again (S4).
+ * Idempotency window: the responses to requests with an idempotency key, so that a retry is applied once and gets the
+ * first response again (S4).
  *
  * <ol>
- *   <li>An answer is valid for {@code windowMs} of the shard's time. Within that time, the same key with another
+ *   <li>A response is valid for {@code windowMs} of the shard's time. Within that time, the same key with another
  *       request is refused. Afterwards the key counts as new.
- *   <li>Answers have numbered places in the order in which they were given. A large answer takes several places, of
- *       which the first refers to it and the others are empty. There are {@code answersMax} places: a new answer evicts
- *       the oldest, and every command deletes a few expired ones. So the bytes are bounded, too, and the content
+ *   <li>Responses occupy numbered <em>places</em>, the slots of a FIFO queue. A large response takes several places:
+ *       the first refers to the response, and the others are empty. There are {@code answersMax} places. A new response
+ *       evicts the oldest, and every command deletes a few expired ones. So the bytes are bounded, too, and the content
  *       depends on the log alone and is the same on every replica (S3).
- *   <li>From data format 5 on, no answer is evicted while it is younger than {@link Limits#IDEMPOTENCY_YOUNG_MS}. The
- *       window then grows beyond {@code answersMax}, as far as the leader's {@link ResponseBudget} lets it, and shrinks
- *       by a few places with every later command.
- *   <li>A key that was used again after its window has an older place, too. Deleting that place leaves the newer answer
- *       alone, since the answer contains its own number.
+ *   <li>From data format 5 on, no response is evicted while it is <em>young</em>: younger than
+ *       {@link Limits#IDEMPOTENCY_YOUNG_MS}. The window then grows beyond {@code answersMax}, as far as the leader's
+ *       {@link ResponseBudget} lets it, and shrinks by a few places with every later command.
+ *   <li>A key that is reused after its response has expired may still have its old place. Deleting that place leaves
+ *       the newer response alone, since the response contains its own number.
  * </ol>
  *
  * <p>Applying thread only.
@@ -51,7 +51,7 @@ final class IdempotencyWindow {
     private static final int PRUNED_PER_COMMAND_MAX = 4;
     private static final long UNKNOWN = -1;
 
-    /** Size of a place without its name: the row's key, and the time. */
+    /** Size of a place's row without the idempotency key: the row's key, and the time. */
     private static final int ORDER_ROW_BYTES = 16;
 
     private record Answer(long number, long atMs, long requestHash, KvResult result) {}
@@ -60,7 +60,7 @@ final class IdempotencyWindow {
     private final long answersMax;
     private final long windowMs;
     private final ResponseBudget budget;
-    /** Time of the oldest answer. This cache saves a read per command, and can be rebuilt from the rows. */
+    /** Time of the oldest response. This cache saves a read per command, and can be rebuilt from the rows. */
     private long oldestAtMs = UNKNOWN;
 
     IdempotencyWindow(Table table, long answersMax, long windowMs, ResponseBudget budget) {
@@ -75,7 +75,7 @@ final class IdempotencyWindow {
         oldestAtMs = UNKNOWN;
     }
 
-    /** Deletes a few answers that have expired, or that are beyond {@code answersMax} and no longer young. */
+    /** Deletes a few responses that have expired, or that are beyond {@code answersMax} and no longer young. */
     void prune(ShardCounters counters) throws IOException {
         for (int i = 0; i < PRUNED_PER_COMMAND_MAX && counters.firstAnswer < counters.nextAnswer; i++) {
             long ageMs = oldestAgeMs(counters);
@@ -86,7 +86,7 @@ final class IdempotencyWindow {
         }
     }
 
-    /** The window must not be empty. */
+    /** Returns the age of the oldest response. The window must not be empty. */
     private long oldestAgeMs(ShardCounters counters) throws IOException {
         if (oldestAtMs == UNKNOWN) {
             oldestAtMs = order(counters.firstAnswer).varint();
@@ -94,12 +94,15 @@ final class IdempotencyWindow {
         return counters.timeMs - oldestAtMs;
     }
 
-    /** Only commands of data format 5 make a window overfull, so no log of an earlier release meets that state. */
+    /**
+     * Whether more than {@code answersMax} places are in use. Only commands of data format 5 cause that, so logs of
+     * earlier releases are applied as before.
+     */
     private boolean isOverfull(ShardCounters counters) {
         return counters.nextAnswer - counters.firstAnswer > answersMax;
     }
 
-    /** Returns the first answer to this request, a refusal when the key was used for another request, or nothing. */
+    /** Returns the first response to this request, a refusal when the key was used for another request, or nothing. */
     Optional<KvResult> recall(KvEnvelope envelope, long timeMs) throws IOException {
         Optional<Answer> answer = answer(row(name(envelope)));
         if (answer.isEmpty() || answer.get().atMs() + windowMs <= timeMs) {
@@ -114,14 +117,14 @@ final class IdempotencyWindow {
     }
 
     /**
-     * Whether an answer is stored. An answer that asks for a retry is not, so that the retry is executed. Nor is the
-     * answer to a request that can change nothing in either branch, since that may as well be executed twice. The
-     * answer of a request that took another branch or was refused is stored: a late copy of the request must not do
-     * what the first answer said was not done.
+     * Whether a response is stored. A response that asks for a retry is not stored, so that the retry is executed. Nor
+     * is the response to a read-only transaction, which can safely run twice. A response is stored even if the request
+     * was refused or took a branch without writes: a delayed duplicate must not make a change that the first response
+     * reported as not made.
      *
-     * <p>From format 2 on, the answer to a writer that has lost its lock is not stored either: the next holder may send
-     * the same request, and must not get that answer. A late copy of the first request does nothing, since its token
-     * never becomes valid again.
+     * <p>From format 2 on, the response to a writer that has lost its lock is not stored either: the next holder may
+     * send the same request, and must not get that response. A delayed duplicate of the first request does nothing,
+     * since its token never becomes valid again.
      */
     static boolean keeps(KvEnvelope envelope, KvResult result) {
         boolean tryAgain = isRejected(result, ErrorCode.TOO_MANY_REQUESTS)
@@ -136,7 +139,7 @@ final class IdempotencyWindow {
         return !tryAgain && !lockLost && !isHarmless(envelope) && !closed;
     }
 
-    /** Whether a request can change nothing. */
+    /** Whether a request is a read-only transaction. */
     static boolean isHarmless(KvEnvelope envelope) {
         return envelope.command() instanceof KvCommand.Txn txn && txn.readsOnly();
     }
@@ -145,7 +148,7 @@ final class IdempotencyWindow {
         return result instanceof KvResult.Rejected rejected && rejected.code() == code;
     }
 
-    /** Stores an answer. */
+    /** Stores a response. */
     void remember(KvEnvelope envelope, KvResult result, ShardCounters counters) throws IOException {
         long number = counters.nextAnswer;
         ByteWriter answer = new ByteWriter(48);
@@ -155,7 +158,8 @@ final class IdempotencyWindow {
         KvResultCodec.write(answer, result);
         byte[] row = answer.toBytes();
         long places = Math.min(1 + row.length / Limits.IDEMPOTENCY_PLACE_BYTES, answersMax);
-        // A leader that has not heard of the finalization yet must not empty an overfull window.
+        // A leader that does not know of the finalization yet still names an older format. Its commands must not evict
+        // the young responses of an overfull window.
         boolean keepsYoung = envelope.format() >= DataDirectory.FORMAT_5 || isOverfull(counters);
         for (long evicted = 0; evicted < places && number + places - counters.firstAnswer > answersMax; evicted++) {
             if (keepsYoung && oldestAgeMs(counters) < Limits.IDEMPOTENCY_YOUNG_MS) {
@@ -176,7 +180,7 @@ final class IdempotencyWindow {
         counters.nextAnswer += places;
     }
 
-    /** The key of the row in which the answer for an idempotency key is stored. */
+    /** The key of the row in which the response for an idempotency key is stored. */
     static byte[] row(KeyspaceRef keyspace, String idempotencyKey) {
         return row(name(keyspace, idempotencyKey));
     }
@@ -185,7 +189,10 @@ final class IdempotencyWindow {
         return name(envelope.keyspace(), envelope.idempotencyKey());
     }
 
-    /** The idempotency key. That of a keyspace begins with a byte that no UTF-8 has, and the number of the keyspace. */
+    /**
+     * Encodes an idempotency key. Outside the key table it gets a prefix: 0xff, which never occurs in UTF-8, and the
+     * number of the keyspace.
+     */
     private static byte[] name(KeyspaceRef keyspace, String idempotencyKey) {
         byte[] key = idempotencyKey.getBytes(StandardCharsets.UTF_8);
         return keyspace.isKeyTable()

@@ -15,7 +15,7 @@ import dev.ashlar.store.kv.row.Keys;
 import dev.ashlar.store.kv.row.StoredKey;
 
 /**
- * The commands of {@code /v1/kv} that change keys, in any data format.
+ * Executor of the commands of {@code /v1/kv} that change keys, in any data format.
  *
  * <ol>
  *   <li>A precondition is checked before anything is changed.
@@ -33,7 +33,7 @@ final class KeyCommands implements TxnRun.Writes {
         this.log = log;
     }
 
-    /** Returns why a command may not run now: it changes keys, and the store takes no such changes. */
+    /** Returns a refusal if the command changes keys and the {@link KeyStore} does not accept that change now. */
     Optional<KvResult> refusal(KvCommand command) {
         return switch (command) {
             case KvCommand.Put put -> store.refusal(bytes(put));
@@ -125,8 +125,9 @@ final class KeyCommands implements TxnRun.Writes {
 
     /**
      * Finds and deletes keys in one step, for requests with an idempotency key and for leaders of earlier versions. The
-     * search passes over any number of tombstones. So leaders leave out the ends of the range without keys
-     * ({@code NarrowRange}), and for requests without an idempotency key they propose the keys by name.
+     * search may iterate over any number of RocksDB tombstones. So leaders trim the empty ends of the range first
+     * ({@code NarrowRange}), and for requests without an idempotency key they propose {@link KvCommand.DeleteKeys}
+     * instead.
      */
     KvResult deleteRange(KvCommand.DeleteRange range) throws IOException {
         long boundary = range.boundary() == 0 ? store.revision() : range.boundary();

@@ -26,12 +26,12 @@ import dev.ashlar.store.kv.row.StoredKey;
 import dev.ashlar.store.kv.row.TableSource;
 
 /**
- * The latest changes of a key, or of several, as far as they are retained: in the shard's history for the key
- * table, and in the versions since the last compaction for any other keyspace.
+ * The latest changes of a key, or of several, as far as they are retained: in the shard's history for the key table,
+ * and in the versions since the last compaction for any other keyspace.
  *
  * @param sinceMs time of the oldest change of any key in the history; 0 when there is none
  * @param changes newest first
- * @param more whether the history has older ones, too
+ * @param more whether the history has older changes, too
  */
 public record KeyHistory(long sinceMs, List<Change> changes, boolean more) {
     /** A byte that is higher than any in UTF-8. */
@@ -52,7 +52,7 @@ public record KeyHistory(long sinceMs, List<Change> changes, boolean more) {
     }
 
     /**
-     * The changes that a client asks for.
+     * Selection of the changes that a client requests.
      *
      * @param name a key, or a prefix
      * @param deleted whether only deletions are wanted
@@ -146,7 +146,7 @@ public record KeyHistory(long sinceMs, List<Change> changes, boolean more) {
     }
 
     /**
-     * Reads the shard's history. The versions of the key table cannot replace it: they lack the times of changes before
+     * Reads the shard's history. The versions in the key table are no substitute: they lack the times of changes before
      * data format 5, and the changes of a restore.
      *
      * @param candidates see {@link HistorySearch}
@@ -171,8 +171,8 @@ public record KeyHistory(long sinceMs, List<Change> changes, boolean more) {
     }
 
     /**
-     * Adds the items that the changes replaced, as far as the key table still has them. Their own puts may have left the history
-     * long ago. Drops the oldest changes to stay within {@code bytesMax}.
+     * Adds the items that the changes replaced, as far as the key table still has them. The puts that wrote those items
+     * may have left the history long ago. Drops the oldest changes to stay within {@code bytesMax}.
      */
     KeyHistory withPrevious(KvReader replica, long bytesMax) throws IOException {
         Map<String, SortedSet<Long>> revisions = new HashMap<>();

@@ -11,13 +11,13 @@ import dev.ashlar.store.kv.scan.ScanPage;
 import dev.ashlar.store.kv.scan.ScanRequest;
 
 /**
- * Reader of keys in the local replica: those of its key table, or those of a keyspace. The rules of {@link KvReader} apply. A
- * keyspace that cannot be used refuses a read with an {@link dev.ashlar.common.error.ApiException}.
+ * Reader of keys in the local replica: those of its key table, or those of a keyspace. The rules of {@link KvReader}
+ * apply. A keyspace that cannot be used refuses a read with an {@link dev.ashlar.common.error.ApiException}.
  */
 public interface KeyReader {
     /**
-     * Returns the item of a key, which expires with its ttl or its lease. This takes microseconds when the item is in memory,
-     * otherwise a read of the disk.
+     * Returns the item of a key, which expires with its TTL or its lease. This takes microseconds when the item is in
+     * memory, otherwise a read of the disk.
      */
     Optional<Item> get(String key) throws IOException;
 
@@ -25,15 +25,15 @@ public interface KeyReader {
     ScanPage scan(ScanRequest request, int bytesMax) throws IOException;
 
     /**
-     * Finds the keys for one part of a range deletion: at most as many keys and bytes as its log entry may have. Passes
-     * over tombstones.
+     * Finds the keys for one part of a range deletion: at most as many keys and bytes as its log entry may have. The
+     * search may iterate over many RocksDB tombstones.
      */
     RangeKeys rangeKeys(KvCommand.DeleteRange range) throws IOException;
 
     /** Runs a transaction that changes nothing, on the keys at one moment. */
     KvResult read(KvCommand.Txn txn) throws IOException;
 
-    /** Reads the latest changes of a key or a prefix. A search of the whole history may take some 100 ms. */
+    /** Reads the latest changes of a key or a prefix. A search of the whole history may take on the order of 100 ms. */
     KeyHistory changes(KeyHistory.Query query) throws IOException;
 
     /**

@@ -24,9 +24,9 @@ import dev.ashlar.store.kv.row.KeySource;
 import dev.ashlar.store.kv.row.TableSource;
 
 /**
- * The keys of a keyspace that is not the key table, for one command of the HTTP API. The command writes the same rows as one of
- * etcd's API. Its changes take no revision of the shard and leave no event in the shard's history, so the ETag of a key is its
- * {@code mod_revision}. Applying thread only.
+ * Writer of the keys of a keyspace that is not the key table, for one command of the HTTP API. The command writes the
+ * same rows as a command of etcd's API. Its changes take no revision of the shard and leave no event in the shard's
+ * history, so the ETag of a key is its {@code mod_revision}. Applying thread only.
  */
 final class KeyspaceStore implements KeyStore {
     private final Keyspaces keyspaces;

@@ -13,8 +13,8 @@ import dev.ashlar.store.kv.history.HistoryRows;
 import dev.ashlar.store.kv.row.KeyTableStatus;
 
 /**
- * Reader of the local replica of a shard in its current state. The caller has to know whether a read is linearizable
- * (lease, read barrier). Any thread may use it except a virtual one, whose carrier the native calls would pin. An
+ * Reader of the local replica of a shard in its current state. For a linearizable read, the caller must first pass a
+ * read barrier. Any thread may use the reader except a virtual thread, whose carrier the native calls would pin. An
  * {@link IOException} means a fault of the disk, or that the replica is closed. While a restore has closed the keys,
  * reads of several keys throw an {@code ApiException}; the caller of {@link #get} checks {@link #keyTable} itself.
  */
@@ -46,8 +46,8 @@ public interface KvReader extends KeyReader, KeyspaceReader {
     long historyFirst();
 
     /**
-     * Sets the callback that the applying thread runs after every new revision. It must return at once. There is only
-     * one.
+     * Sets the callback that the applying thread runs after every new revision. The callback must not block, and
+     * replaces any earlier callback.
      */
     void listen(Runnable changed);
 
@@ -58,8 +58,8 @@ public interface KvReader extends KeyReader, KeyspaceReader {
     long leaseLeftMs(int keyspace, long lease) throws IOException;
 
     /**
-     * Returns the expiries that a leader proposes at {@code nowMs}: those of expired keys and locks, the earliest
-     * first.
+     * Returns the commands with which the leader deletes the keys and locks that have expired at {@code nowMs}: first
+     * those for keys, then those for locks, each in the order of expiry.
      */
     List<KvCommand> dueExpiries(long nowMs, int max) throws IOException;
 
@@ -78,7 +78,9 @@ public interface KvReader extends KeyReader, KeyspaceReader {
     /** Opens a view of the shard's current state, for reading all of it. The caller must close it soon. */
     KvView view() throws IOException;
 
-    /** Returns the view of the shard at the last {@code VerifyCommand}, only once. The caller must close it. */
+    /**
+     * Hands over the view that was kept at a {@code VerifyCommand}; empty if none is waiting. The caller must close it.
+     */
     Optional<KvView> takeVerification();
 
     /** Description of damaged bytes that were found on the disk; empty when there are none. Costs a volatile read. */

@@ -43,16 +43,15 @@ import dev.ashlar.store.kv.row.ShardCounters;
  *
  * <ol>
  *   <li>The shard's time becomes the command's stamp, unless it is already later.
- *   <li>A request whose idempotency key has an answer gets that answer and changes nothing (S4). A replay changes
- *       nothing in any case.
+ *   <li>A request whose idempotency key has a response gets that response and changes nothing (S4). A replay, which
+ *       only asks for the stored response, never changes a key.
  *   <li>The precondition is checked against the key as the previous commands have left it, including those of this
  *       turn.
  *   <li>A mutation takes the next revision, and a command that changes nothing takes none, so revisions have no gaps.
  * </ol>
  *
  * <p>Everything depends on the log alone (S3). {@link ShardKeys} has the keys in the data format of the shard, and
- * {@link LockTable} the locks.
- * {@link ShardReader} sees the changes when a turn, or several of them, have been written.
+ * {@link LockTable} the locks. {@link ShardReader} sees the changes when a turn, or several of them, have been written.
  */
 public final class KvStateMachine extends KeyspaceStateMachine {
     /** Version of the rows of a new state, which every release reads. */
@@ -64,7 +63,7 @@ public final class KvStateMachine extends KeyspaceStateMachine {
     /** Version of the rows once a command of data format 5 was applied. */
     private static final int FORMAT_5_VERSION = 3;
 
-    /** Limits of what a shard remembers. All replicas must have the same. */
+    /** Retention limits for stored responses, the history and old versions. They must be equal on all replicas. */
     record Windows(long answersMax, long answerMs, History.Window history, Retention.Window versions) {
         static final Windows DEFAULT = new Windows(
                 Limits.IDEMPOTENCY_KEYS_PER_SHARD_MAX,
@@ -72,7 +71,10 @@ public final class KvStateMachine extends KeyspaceStateMachine {
                 History.Window.DEFAULT,
                 Retention.Window.DEFAULT);
 
-        /** A table that etcd's API cannot reach keeps versions only for the history. */
+        /**
+         * Returns the retention of a key table's versions. A table that etcd's API cannot reach keeps versions only for
+         * the history.
+         */
         Retention.Window versionsOf(int keyspace) {
             return keyspace == Keyspaces.DEFAULT
                     ? versions
@@ -95,7 +97,7 @@ public final class KvStateMachine extends KeyspaceStateMachine {
 
     private ShardKeys keys;
 
-    /** Whether this turn has a step of a restore or of a migration, which may be the last one. */
+    /** Whether this turn has a step of a restore or of a migration, which leaves no versions of its changes. */
     private boolean hasReplacedVersions;
 
     KvStateMachine(RocksResources resources, RowCache cache, OlderFormats older, Path directory, Windows windows)
@@ -149,8 +151,8 @@ public final class KvStateMachine extends KeyspaceStateMachine {
     }
 
     /**
-     * Changes and writes rows outside of the log, for the {@link CheckpointScrub} and the {@link SeedReset}. No entry may
-     * follow before {@link #reload}.
+     * Changes and writes rows outside of the log, for the {@link CheckpointScrub} and the {@link SeedReset}. Call
+     * {@link #reload} before the next entry is applied.
      */
     <T> T edit(Edit<T> edit) throws IOException {
         T result = edit.apply(rows());
@@ -240,14 +242,17 @@ public final class KvStateMachine extends KeyspaceStateMachine {
         countersChanged |= history.endOfEntry(counters, batch());
     }
 
-    /** From the first command of data format 5 on, older releases refuse the rows, and checkpoints name that format. */
+    /**
+     * Raises the version of the rows at the first command of data format 5. From then on, older releases refuse the
+     * rows, and checkpoints name that format.
+     */
     private void beginCommand(int format) {
         if (keys.beginCommand(format)) {
             raiseFormat(FORMAT_5_VERSION);
         }
     }
 
-    /** Returns the time that a command took. */
+    /** Stops the timer of a command, and returns its duration in nanoseconds. */
     private long endCommand(KvEnvelope envelope) {
         KvCommand command = envelope.command();
         boolean isRange = command instanceof KvCommand.DeleteRange || command instanceof KvCommand.DeleteKeys;
@@ -321,7 +326,10 @@ public final class KvStateMachine extends KeyspaceStateMachine {
         return closed.isPresent() ? closed.get() : execute(envelope, keys.store(), keys.commands());
     }
 
-    /** {@code KeyspaceRef.check} has refused the commands that are not about keys. */
+    /**
+     * Executes a command outside the key table. {@code KeyspaceRef.check} has already refused the commands that need
+     * the key table.
+     */
     private KvResult executeInKeyspace(KvEnvelope envelope) throws IOException {
         KeyStore store;
         try {
@@ -417,7 +425,7 @@ public final class KvStateMachine extends KeyspaceStateMachine {
         }
     }
 
-    /** Searches over written rows, which do not evict cached blocks that others need. */
+    /** Scans of the written rows. They do not fill the block cache, so they evict no blocks that other reads need. */
     private final class Walks implements Expiries.Database {
         @Override
         public <T> T walk(byte[] low, byte[] high, Expiries.Visit<T> visit) throws IOException {

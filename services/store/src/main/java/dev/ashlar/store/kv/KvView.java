@@ -38,9 +38,9 @@ import dev.ashlar.store.kv.row.StoredKey;
 import dev.ashlar.store.kv.row.TableSource;
 
 /**
- * View of a whole shard at one moment, which is read in parts while the shard goes on. Only one platform thread at a
- * time may use it. Reads fail when the replica is closed or replaced by a snapshot in the meantime. Keys and
- * values do not enter the block cache.
+ * Read snapshot of a whole shard, which is read in parts while the shard keeps applying entries. Only one platform
+ * thread at a time may use it. Reads fail when the replica is closed or replaced by a Raft snapshot in the meantime.
+ * Keys and values do not enter the block cache.
  */
 public final class KvView implements AutoCloseable {
     private static final int PART_BYTES = 1 << 20;
@@ -79,8 +79,9 @@ public final class KvView implements AutoCloseable {
     }
 
     /**
-     * Returns the next items that a backup has, in the order of their keys: about a mebibyte of them. An item expires only by its
-     * own ttl. Keys that {@code /v1/kv} could not write again, and those of a lease that is being revoked, are left out.
+     * Returns the next items for a backup, in the order of their keys: about a mebibyte of them. An item's expiry is
+     * that of its own TTL, never that of a lease. Keys that {@code /v1/kv} could not write again, and those of a lease
+     * that is being revoked, are left out.
      *
      * @param after last key of the previous part; empty for the first part
      * @return an empty list at the end
@@ -115,7 +116,7 @@ public final class KvView implements AutoCloseable {
         return key.isEmpty() ? Optional.empty() : item(key.get());
     }
 
-    /** Counts the keys of a keyspace, which takes as long as the disk needs. */
+    /** Counts the keys of a keyspace with a full scan, which can be slow. */
     public long countKeys(int number) throws IOException {
         return TableSource.ofKeyspace(rows, number).count();
     }
@@ -139,7 +140,7 @@ public final class KvView implements AutoCloseable {
         return part;
     }
 
-    /** Counts the keys of {@code /v1/kv}, which takes as long as the disk needs. */
+    /** Counts the keys of {@code /v1/kv} with a full scan, which can be slow. */
     public long countKeys() throws IOException {
         if (keys() instanceof TableSource table) {
             return table.count();
@@ -198,16 +199,16 @@ public final class KvView implements AutoCloseable {
     /**
      * Row of a keyspace for a backup.
      *
-     * @param item the same key as {@link #items} has it, if the keyspace {@link #isKeyTable}
-     * @param isCopyOfExpiringKey whether {@code /v1/kv} has the key with a ttl. A backup leaves such a row out, since it
-     *     would outlive the key if that expired during the restore. A key that is too large to be an item keeps its row,
-     *     and loses its ttl
-     * @param expiresAtMs the end of the ttl of a key outside the key table; otherwise 0
+     * @param item the same key as {@link #items} returns it, if the keyspace is the key table
+     * @param isCopyOfExpiringKey whether {@code /v1/kv} has the key with a TTL. A backup leaves such a row out, since
+     *     the row would outlive a key that expires during the restore. A key that is too large to be an item keeps its
+     *     row, and loses its TTL
+     * @param expiresAtMs the end of the TTL of a key outside the key table; otherwise 0
      */
     public record Saved(SavedRow row, Optional<Item> item, boolean isCopyOfExpiringKey, long expiresAtMs) {}
 
     /**
-     * Returns the next rows that a backup has of a keyspace, about a mebibyte of them.
+     * Returns the next rows of a keyspace for a backup, about a mebibyte of them.
      *
      * @param last last row of the previous part; empty for the first part
      * @return an empty list at the end
@@ -253,7 +254,10 @@ public final class KvView implements AutoCloseable {
         return key.meta().expiresAtMs() != 0;
     }
 
-    /** Whether the rows of a keyspace are all the keys of {@code /v1/kv}, and not copies as before data format 4. */
+    /**
+     * Whether a keyspace is the fully migrated key table. Before data format 4, a keyspace has at most copies of the
+     * keys of {@code /v1/kv}.
+     */
     public boolean isKeyTable(int number) throws IOException {
         return keyTable(number).isPresent();
     }
@@ -264,7 +268,7 @@ public final class KvView implements AutoCloseable {
                 .map(row -> new TableSource(rows, row));
     }
 
-    /** Whether a keyspace has the unfinished copy of an etcd. */
+    /** Whether a keyspace holds an unfinished copy of an etcd, made by {@code ashlar migrate}. */
     public boolean isBeingCopied(int number) throws IOException {
         return shard.readKeyspace(view, number, Keyspace::isBeingCopied);
     }
@@ -274,7 +278,7 @@ public final class KvView implements AutoCloseable {
         return shard.readKeyspace(view, number, Keyspace::isHttpOnly);
     }
 
-    /** Whether a keyspace has the keys of {@code /v1/kv}. */
+    /** Whether a keyspace shares its keys with {@code /v1/kv}. See {@link Keyspace#isJoined}. */
     public boolean isJoined(int number) throws IOException {
         return shard.readKeyspace(view, number, Keyspace::isJoined);
     }
@@ -287,7 +291,7 @@ public final class KvView implements AutoCloseable {
     /**
      * Computes a checksum over every row, including the idempotency window (S3).
      *
-     * @param pace receives the number of bytes of each part after it was read; may wait
+     * @param pace receives the number of bytes of each part after it was read; may block to throttle the scan
      */
     public StateChecksum checksum(LongConsumer pace) throws IOException {
         return checksum(pace, new KeyCounts());

@@ -24,10 +24,13 @@ import dev.ashlar.store.kv.row.TableSource;
 
 /** Reads the locks that consist of {@link LockKeys} from a view of their keyspace. The reads scan keys, and block. */
 public final class LeasedLocks {
-    /** Names that a list examines. More than it shows, since a lock may have waiters and no holder. */
+    /**
+     * Maximum number of lock names that a list examines. It exceeds the number that a list returns, since a lock may
+     * have waiters and no holder.
+     */
     private static final int NAMES_MAX = 4 * Limits.LOCKS_LISTED_MAX;
 
-    /** Keys below the name of a lock that a search for its queue scans. */
+    /** Maximum number of keys below {@code NAME/} that the search for a lock's queue scans. */
     private static final int KEYS_BELOW_MAX = 1_000;
 
     private final Keyspace view;
@@ -73,7 +76,10 @@ public final class LeasedLocks {
         return owner.isPresent() ? Optional.of(holder(owner.get(), lock.get())) : etcdHolder(name);
     }
 
-    /** The client of etcd's API that is first in the queue of a lock. A keyspace without leases needs no scan. */
+    /**
+     * Returns the first client in a lock's queue, if that client uses etcd's API. A keyspace without leases needs no
+     * scan.
+     */
     public Optional<LockHolder> etcdHolder(String name) throws IOException {
         if (view.leaseCount(1) == 0) {
             return Optional.empty();
@@ -88,7 +94,10 @@ public final class LeasedLocks {
                 : Optional.of(holder(LockKeys.etcdOwner(first.lease()), first));
     }
 
-    /** The entries of a lock's queue. They are sought among the keys of leases if much data lies below the name. */
+    /**
+     * Returns the entries of a lock's queue. If too many keys lie below {@code NAME/}, searches all leased keys
+     * instead.
+     */
     private List<StoredKey> entries(String name) throws IOException {
         List<byte[]> names = new ArrayList<>();
         ObjLongConsumer<byte[]> keepEntry = (key, lease) -> {

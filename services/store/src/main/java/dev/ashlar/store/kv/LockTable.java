@@ -31,11 +31,11 @@ import dev.ashlar.store.kv.row.StoredKey;
  * Locks of one shard, with their owners and expiry times.
  *
  * <ol>
- *   <li>A lock is held until its owner releases it or it expires by the shard's time, which only the log moves. So
- *       every replica agrees on who held the lock when (S3), and a new leader cannot free it early, whatever its clock
- *       says.
- *   <li>Acquiring a lock takes a revision, which is the fencing token: later holders have larger ones. Prolonging takes
- *       none and keeps the token. Releasing and expiring take one each.
+ *   <li>A lock is held until its owner releases it or it expires by the shard's time, which only log entries advance.
+ *       So every replica agrees on who held the lock when (S3), and a new leader cannot free it early, whatever its
+ *       clock says.
+ *   <li>Acquiring a lock takes a revision, which is the fencing token: later holders have larger tokens. Renewing takes
+ *       no revision and keeps the token. Releasing and expiring take one revision each.
  *   <li>A fencing token is valid only while the lock is held under that very token. When the lock was released, has
  *       expired or belongs to another owner, the write is refused.
  * </ol>
@@ -52,8 +52,8 @@ final class LockTable {
         }
 
         /**
-         * Returns the holder; empty when the lock has expired by the shard's time. The leader's clock may be ahead of
-         * that time, and frees nothing.
+         * Returns the holder; empty when the lock has expired by the shard's time. The leader's clock ({@code nowMs})
+         * may be ahead of that time, but only shortens the reported remaining time.
          */
         Optional<LockHolder> holder(long shardTimeMs, long nowMs) {
             return expiresAtMs <= shardTimeMs
@@ -138,8 +138,9 @@ final class LockTable {
     }
 
     /**
-     * As {@link #refusal(FencingToken, long)}, for a lock in a keyspace. The lease's time is not compared: a late
-     * keep-alive can revive a lease that is due, and a token that was refused once must stay refused.
+     * As {@link #refusal(FencingToken, long)}, for a lock in a keyspace. The lease's expiry is not checked: a late
+     * keep-alive can revive an expired lease that is not revoked yet, and a token that was refused once must stay
+     * refused.
      */
     static Optional<KvResult> refusal(FencingToken fence, KeySource keys) throws IOException {
         Optional<StoredKey> lock =
@@ -156,7 +157,7 @@ final class LockTable {
 
     /**
      * Refuses a command of etcd's API that can add an entry to the queue of a lock that this table holds.
-     * {@code LockGuard} keeps the two kinds of locks apart in the other direction.
+     * {@code LockGuard} does the reverse: it refuses a lock of this table while a client of etcd's API holds the name.
      *
      * @param keys the keys of the key table, which the command is for
      */

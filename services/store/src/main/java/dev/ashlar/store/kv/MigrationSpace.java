@@ -12,10 +12,10 @@ public final class MigrationSpace {
     private MigrationSpace() {}
 
     /**
-     * Says what is missing; empty if the space suffices or the migration has begun.
+     * Returns a message about the missing space; empty if the space suffices or the migration has begun.
      *
      * @param isShared whether the cluster has one shard
-     * @param spareBytes free space beyond that at which the store refuses writes
+     * @param spareBytes free space above the threshold at which the store refuses writes
      */
     public static Optional<String> shortage(KvReader shard, boolean isShared, long spareBytes) throws IOException {
         boolean hasMirror = isShared
@@ -23,7 +23,8 @@ public final class MigrationSpace {
                         .get(Keyspaces.DEFAULT)
                         .filter(VisibleKeyspaces.Seen::isJoined)
                         .isPresent();
-        // The old rows are freed only by later compactions. The values of a mirror stay where they are.
+        // The old rows are freed only by later compactions. If the keyspace default already mirrors the keys, its
+        // values are not copied again.
         long neededBytes = hasMirror || shard.keyTable().exists() ? 0 : 2 * shard.fileBytes();
         return neededBytes == 0 || spareBytes >= neededBytes
                 ? Optional.empty()

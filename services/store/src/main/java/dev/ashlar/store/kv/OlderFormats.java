@@ -11,7 +11,7 @@ import dev.ashlar.store.kv.row.KeySource;
 
 /** The rules of data formats 1 to 3, and the migration from them. {@code dev.ashlar.store.legacy} implements them. */
 public interface OlderFormats {
-    /** The keys of a shard while some are in the key table, and the others in the old rows. */
+    /** Writer for a shard during the migration, when some keys are in the key table and the others in the old rows. */
     interface Migrating extends KeyStore, Sequencer {
         /** Moves the next keys, and returns the progress. */
         KeyTableRow step() throws IOException;

@@ -12,12 +12,13 @@ import dev.ashlar.store.kv.row.NameRange;
 import dev.ashlar.store.kv.row.StoredKey;
 
 /**
- * Search for the keys of one part of a range deletion. Only keys that exist count towards its limits, so the end of the search
- * depends on the log alone and not on where turns end (S3). Values count too, although nobody needs them: the database may read
- * them from the disk when it passes over them.
+ * Search for the keys of one part of a range deletion. Only live keys count towards the limits, and RocksDB's
+ * tombstones do not. So the end of the search depends on the log alone, and not on when a replica writes its batches
+ * (S3). The sizes of the values count too, although the search does not use the values: RocksDB may read them from the
+ * disk while it iterates.
  */
 final class RangeMatches {
-    /** A key to continue after that leaves out no other key of a range. */
+    /** The lowest possible key. A search that continues after it skips no other key. */
     private static final String LOWEST = "\0";
 
     private final KvCommand.DeleteRange range;
@@ -41,8 +42,9 @@ final class RangeMatches {
     }
 
     /**
-     * A key that {@code /v1/kv} cannot name cannot be the last key either, so the next part may meet it again. It counts only if
-     * it is deleted: otherwise that part would get no further.
+     * Visits one key, and returns whether the search goes on. A key that {@code /v1/kv} cannot name cannot become
+     * {@link #lastKey}, so the next part may meet that key again. Such a key counts towards the limits only if it is
+     * deleted: otherwise the next part could make no progress.
      */
     private boolean take(StoredKey key) {
         String name = Keys.nameOf(key.name());

@@ -13,11 +13,11 @@ import dev.ashlar.mvcc.ParallelReads;
 import dev.ashlar.mvcc.Table;
 
 /**
- * Table that loads the values of one part of a backup together. A backup bypasses the block cache, so single lookups would
- * read a block again for each of its values. Sorted batches read it about once. One thread at a time.
+ * Table that prefetches the values for one part of a backup. A backup bypasses the block cache, so single lookups would
+ * read a block again for each of its values. Sorted batches read each block about once. Not thread-safe.
  */
 final class ReadAhead implements Table {
-    /** Enough to keep the threads of {@link ParallelReads} busy. */
+    /** Number of batches for one part: enough to keep the threads of {@link ParallelReads} busy. */
     private static final int BATCHES = 4 * ParallelReads.THREADS;
 
     private final Table below;

@@ -8,18 +8,23 @@ import java.util.Map;
 import dev.ashlar.common.Limits;
 
 /**
- * Budget for the bytes of the young responses in a shard's {@link IdempotencyWindow}, which nothing may evict.
+ * Budget for the bytes of the young responses in a shard's {@link IdempotencyWindow}. A response is young for
+ * {@link Limits#IDEMPOTENCY_YOUNG_MS}, and cannot be evicted during that time.
  *
- * <p>A keyspace may hold {@value #SHARE_OF_FREE} times what is still free. So the keyspace that holds the most is
- * refused first, and leaves room for the others; equally busy keyspaces end with equal shares.
+ * <p>A keyspace may hold {@value #SHARE_OF_FREE} times the free part of the budget. So the keyspace that holds the most
+ * is refused first, and leaves room for the others; equally busy keyspaces end with equal shares.
  *
- * <p>Every replica counts what it applies, and the leader asks before it proposes. No entry depends on the count, so it
- * need not be exact: it lacks the commands in flight, and those from before a restart or a snapshot. Thread-safe.
+ * <p>Every replica counts the responses that it stores, and the leader checks the budget before it proposes a write.
+ * The result of an entry never depends on the count, so the count need not be exact: it lacks the commands in flight,
+ * and those from before a restart or a snapshot. Thread-safe.
  */
 final class ResponseBudget {
     private static final int SHARE_OF_FREE = 8;
 
-    /** A keyspace with less than this part of the budget is never refused, even if others have overdrawn it. */
+    /**
+     * A keyspace that holds less than {@code bytesMax / QUIET_PART} is never refused, even if other keyspaces have
+     * exceeded the budget.
+     */
     private static final int QUIET_PART = 1_024;
 
     private static final long SLICE_MS = 1_000;

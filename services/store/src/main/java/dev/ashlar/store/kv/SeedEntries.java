@@ -14,9 +14,11 @@ import dev.ashlar.store.kv.command.KvCommandCodec;
 import dev.ashlar.store.kv.command.KvEnvelope;
 import dev.ashlar.store.kv.command.Precondition;
 
-/** Applies commands to a seed or a checkpoint, which has no log. A refused command changes nothing, in silence. */
+/**
+ * Applies commands to a seed or a checkpoint, which has no log. A refused command changes nothing, and is not reported.
+ */
 record SeedEntries(KvStateMachine state) {
-    /** Entries that a seed skips, so that an empty learner never seems to have almost caught up. */
+    /** Number of log indexes that a seed skips, so that an empty learner never seems to have almost caught up. */
     private static final long SKIPPED_ENTRIES = 1_000_000;
 
     void apply(KvCommand command) throws IOException {
@@ -34,7 +36,7 @@ record SeedEntries(KvStateMachine state) {
 
     /** Writes the key that records the restore. The keys must still be open. */
     void mark(String value) throws IOException {
-        // A full keyspace refuses the put, and must not keep the mark of the saved cluster.
+        // Delete first: a full keyspace refuses the put, and must not keep the value from the backed-up cluster.
         apply(new KvCommand.Delete(ShardManifest.RESTORE_MARK, Precondition.NONE));
         apply(new KvCommand.Put(
                 ShardManifest.RESTORE_MARK,
@@ -44,13 +46,13 @@ record SeedEntries(KvStateMachine state) {
                 0));
     }
 
-    /** Must follow the last command. */
+    /** Advances the applied index by {@link #SKIPPED_ENTRIES}. Must follow the last command. */
     void end() throws IOException {
         state.advance(state.appliedIndex() + SKIPPED_ENTRIES);
     }
 
     void flush() throws IOException {
-        // A snapshot flushes and reports a failure, which closing the state would only log.
+        // Taking a snapshot flushes the state and throws on failure. Closing the state would only log the failure.
         state.snapshot().close();
     }
 }

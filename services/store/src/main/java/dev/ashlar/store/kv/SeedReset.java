@@ -18,12 +18,14 @@ import dev.ashlar.store.kv.row.ShardCounters;
 
 /**
  * Turns a shard of a checkpoint into the first state of a new cluster, as a logical restore would leave it just before
- * it opens the keys (ADR 011). It keeps the data format of the rows, and writes before any log exists, in bounded steps.
+ * it opens the keys (ADR 011). It keeps the data format of the rows, and writes before any log exists, in bounded
+ * steps.
  */
 public final class SeedReset {
     /**
-     * Opening a keyspace raises its revision again, by the shard's clock, which may not have advanced since the reset.
-     * Without this lag the revision would then jump to a round number, the same one in every seeding of the file.
+     * Time by which the clock is set back when the reset derives a keyspace's revision from it. Opening the keyspace
+     * raises the revision again, by the shard's time, which may not have advanced since the reset. Without this lag the
+     * revision would then jump to a round number, the same one in every restore of the checkpoint.
      */
     private static final long REVISION_LAG_MS = 200;
 
@@ -47,8 +49,8 @@ public final class SeedReset {
     /**
      * Resets the shard, and flushes it.
      *
-     * @param revision of the shard from now on
-     * @param mark the value for the restore Job's key, if this shard has that key
+     * @param revision the new revision of the shard
+     * @param mark the value for the key that records the restore, if this shard has that key
      */
     public void run(String restoreId, long nowMs, long revision, Optional<String> mark) throws IOException {
         List<Integer> numbers = scrub.deletePast();
@@ -78,7 +80,10 @@ public final class SeedReset {
         entries.flush();
     }
 
-    /** Keeps the remaining ttls, although the shard's clock is set. A saved clock that was ahead goes back. */
+    /**
+     * Shifts all expiries by as much as the shard's time changes, so that each key keeps its remaining TTL. The shift
+     * is negative if the saved time was ahead of the clock.
+     */
     private void moveExpiries(List<Integer> numbers, long byMs) throws IOException {
         scrub.replaceRows(Rows.EXPIRY, byMs > 0, (rows, row, value) -> {
             long expiresAtMs = Math.max(1, Rows.expiresAtMs(row) + byMs);

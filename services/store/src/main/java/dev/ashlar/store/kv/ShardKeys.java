@@ -29,8 +29,8 @@ import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.kv.row.Rows;
 
 /**
- * The keys of a shard in its current data format: the {@link KeyStore} that writes them, and the row of the key table, which
- * records the migration to format 4 and whether a restore has closed the keys. Applying thread only.
+ * The keys of a shard in its current data format: the {@link KeyStore} that writes them, and the row of the key table,
+ * which records the migration to format 4 and whether a restore has closed the keys. Applying thread only.
  */
 final class ShardKeys {
     private final Table.Changing rows;
@@ -78,7 +78,10 @@ final class ShardKeys {
         return commands;
     }
 
-    /** Opens another keyspace for one command. Throws an {@link ApiException} when the command may not use it now. */
+    /**
+     * Opens a keyspace other than the key table for one command. Throws an {@link ApiException} when the command may
+     * not use it now.
+     */
     KeyStore storeOf(KvEnvelope envelope) {
         return KeyspaceStore.open(keyspaces, envelope, log.timeMs());
     }
@@ -101,7 +104,7 @@ final class ShardKeys {
         return row.isPresent() && row.get().getKeyspace() == Keyspaces.DEFAULT;
     }
 
-    /** See {@link MvccKeyspace#changesBeforeCleaning}. Writes of older data formats never clean. */
+    /** See {@link MvccKeyspace#changesBeforeCleaning}. Writes of older data formats never trigger cleaning. */
     long changesBeforeCleaning(int scope) {
         long changes = keyspaces.get(scope).orElse(null) instanceof MvccKeyspace keyspace
                 ? keyspace.changesBeforeCleaning()
@@ -168,7 +171,7 @@ final class ShardKeys {
         return row.orElseThrow();
     }
 
-    /** A restore that is in progress ends by the rules that it began with. */
+    /** Creates the key table. Throws during a restore, which must finish in the data format that it began with. */
     private void createKeyTable(Migration migration) throws IOException {
         int number = migration.getShared() ? Keyspaces.DEFAULT : Keyspaces.UNLISTED;
         KeyspaceCounters before = Keyspace.counters(rows, number);
@@ -188,8 +191,8 @@ final class ShardKeys {
     }
 
     /**
-     * Closes the keys to clients, or opens them. They stay closed until the restore of {@code default} has ended, since leases
-     * and users come last in a backup.
+     * Closes the keys to clients, or opens them. The keys stay closed until the restore of {@code default} has ended,
+     * since leases and users come last in a backup.
      */
     KvResult setClosed(boolean isClosed) throws IOException {
         if (isBeingCopied()) {

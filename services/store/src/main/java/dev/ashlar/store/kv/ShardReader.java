@@ -60,7 +60,8 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
 
     /**
      * Revision from which each put and deletion in the history has a version in the key table. Restores and migrations
-     * leave none, and the rows do not tell when the last of them ended, so this begins anew when they are opened.
+     * leave no versions. The rows do not record when the last restore or migration ended, so this value restarts above
+     * the current revision whenever the state is loaded.
      */
     private volatile long versionsFrom;
 
@@ -90,7 +91,7 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
         versionsFrom = revision + 1;
     }
 
-    /** Called by the applying thread last after a write. */
+    /** Publishes the counters to readers. The applying thread calls this as the last step after a write. */
     void written(ShardCounters counters) {
         visibleTimeMs = counters.timeMs;
         visibleHistoryFirst = counters.historyFirst;
@@ -134,7 +135,7 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
     public Optional<Item> get(String key) throws IOException {
         KeyTableStatus status = visibleKeyTable;
         try {
-            // Without a view, a miss in the old rows proves nothing: the key may just have moved.
+            // Without a view, a miss in the old rows proves nothing: the migration may just have moved the key.
             Optional<Item> found = get(
                     status.isComplete()
                             ? new TableSource(newestRows(), status.row().orElseThrow())
@@ -145,7 +146,7 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
                 return found;
             }
         } catch (TableSource.MissingValueException replaced) {
-            // A view has the value of the version that it has.
+            // Retry below with a view, in which a version and its value are consistent.
         }
         try (StateView view = database.openView()) {
             return get(keysOf(rowsOf(view)), key);
@@ -157,7 +158,7 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
         return found.isEmpty() ? Optional.empty() : Optional.of(found.get().item(key, keys.endMs(found.get())));
     }
 
-    /** The keys of a view, in the data format that it has. */
+    /** Returns a reader for the keys of a view, chosen by the view's data format. */
     KeySource keysOf(Table rows) throws IOException {
         Optional<KeyTableRow> row = ShardKeys.keyTable(rows);
         if (row.isEmpty()) {
@@ -348,8 +349,8 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
     }
 
     /**
-     * Computes a checksum over all items, which takes as long as the disk needs. Fails when the state is closed or
-     * replaced in the meantime.
+     * Computes a checksum over all items, with a full scan that can be slow. Fails when the state is closed or replaced
+     * in the meantime.
      */
     public KvChecksum itemsChecksum() throws IOException {
         try (KvView view = view()) {

@@ -19,9 +19,9 @@ import dev.ashlar.raft.state.Region.Span;
 import dev.ashlar.store.kv.row.Rows;
 
 /**
- * Divides the rows of a shard for compactions: the items of data formats 1 to 3, each keyspace, and the gaps that deleted
- * keyspaces have left. All other rows are limited in total size, or are hardly larger than their tombstones, so RocksDB's own
- * compactions suffice for them.
+ * Divides the rows of a shard into regions that are compacted separately: the items of data formats 1 to 3, each
+ * keyspace, and the gaps that deleted keyspaces have left. All other rows are limited in total size, or are hardly
+ * larger than their tombstones, so RocksDB's own compactions suffice for them.
  */
 final class ShardRegions {
     private static final Span ITEMS = new Span(new byte[] {Rows.DATA}, new byte[] {Rows.DATA + 1});
@@ -58,7 +58,10 @@ final class ShardRegions {
         return Keyspace.counters(rows, number).getBytes();
     }
 
-    /** A keyspace counts only its changes, which have all values. */
+    /**
+     * Returns the region of a keyspace. A keyspace counts only the bytes of its change rows, which hold all values, so
+     * only those rows are measured.
+     */
     private static Region keyspace(int number, long changeBytes) {
         RowKeys keys = new RowKeys(number);
         return new Region(

@@ -28,9 +28,9 @@ import dev.ashlar.store.kv.row.StoredKey;
 import dev.ashlar.store.kv.row.TableSource;
 
 /**
- * The keys of a shard in data format 4: one MVCC table, which commands of both APIs change. Each change of a key gets two
- * numbers, the revision of its command from the keyspace and a revision of its own from the {@link ChangeLog}. Applying thread
- * only.
+ * Writer of a shard's key table, from data format 4 on: one MVCC table, which commands of both APIs change. Each change
+ * of a key gets two revisions: the keyspace's revision, which all changes of a command share, and the shard's revision,
+ * which the {@link ChangeLog} advances for each change. Applying thread only.
  */
 public final class TableStore implements KeyStore, Sequencer {
     private static final byte[] NOTHING = {};
@@ -49,7 +49,7 @@ public final class TableStore implements KeyStore, Sequencer {
         this.keys = new TableSource(table.rows(), keyTable);
     }
 
-    /** The keyspace that is the table. */
+    /** The keyspace that serves as the key table. */
     public MvccKeyspace table() {
         return table;
     }
@@ -80,7 +80,7 @@ public final class TableStore implements KeyStore, Sequencer {
         return revision();
     }
 
-    /** As {@link #put}, over a key of an older data format. Its value is never read. */
+    /** As {@link #put}, but overwrites a key of an older data format. The old value is never read. */
     public long replace(StoredKey old, byte[] value, String contentType, long expiresAtMs) throws IOException {
         KeyVersion.Builder attributes = attributes(contentType, expiresAtMs)
                 .setCreateSequence(old.meta().createRevision());
@@ -88,7 +88,10 @@ public final class TableStore implements KeyStore, Sequencer {
         return revision();
     }
 
-    /** Takes over a key of an older data format with its revisions. That is no change for {@code /v1/kv}. */
+    /**
+     * Copies a key of an older data format into the table, and keeps its revisions. Clients of {@code /v1/kv} see no
+     * change.
+     */
     public void adopt(StoredKey key) throws IOException {
         table.revisionOfKv()
                 .adopt(
@@ -125,7 +128,9 @@ public final class TableStore implements KeyStore, Sequencer {
         return delete(table, keys, found);
     }
 
-    /** {@link KeyStore#delete(List)} in any MVCC table, which reads neighbouring keys together and each key once. */
+    /**
+     * Implements {@link KeyStore#delete(List)} for any MVCC table. Reads neighbouring keys together and each key once.
+     */
     static int delete(MvccKeyspace table, TableSource keys, List<KvCommand.DeleteKeys.Key> found) throws IOException {
         return table.deleteOfKv(
                 found.stream().map(key -> wrap(key.name())).toList(),
@@ -147,7 +152,7 @@ public final class TableStore implements KeyStore, Sequencer {
         return keyspaces.apply(command, log.timeMs());
     }
 
-    // ---- The numbers and the history of /v1/kv
+    // ---- Sequencer: the revisions and the history of /v1/kv
 
     @Override
     public long last() {

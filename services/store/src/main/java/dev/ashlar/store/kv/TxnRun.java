@@ -22,21 +22,22 @@ import dev.ashlar.store.kv.row.Keys;
 import dev.ashlar.store.kv.row.StoredKey;
 
 /**
- * Execution of the transactions of one log entry after the other.
+ * Executor of the HTTP API's transactions. It runs one transaction at a time, and tracks how many bytes the
+ * transactions of the current log entry have read.
  *
  * <ol>
  *   <li>Every compare is checked against the keys as the previous commands have left them. Together the compares choose
  *       the branch.
- *   <li>What a transaction reads has three limits: its own, that of stored answers, and that of its log entry, whose
- *       answers are in memory together (S8). Lengths are looked up first, so a value beyond a limit is never read, and
- *       the transaction does nothing at all. The limits depend on the log and on the keys alone, so every replica
- *       refuses the same transactions (S3).
+ *   <li>The bytes that a transaction reads have three limits: one for each transaction, one for a response that is
+ *       stored for its idempotency key, and one for the whole log entry, whose responses are in memory together (S8).
+ *       Lengths are looked up first, so a value beyond a limit is never read, and the transaction does nothing at all.
+ *       The limits depend on the log and on the keys alone, so every replica refuses the same transactions (S3).
  *   <li>The steps run in order, each on the result of the previous ones. A step cannot fail, so the transaction is all
- *       or nothing. All of it is in one log entry, so readers see all or nothing, too.
+ *       or nothing. The whole transaction is in one log entry, so readers see all or nothing, too.
  * </ol>
  */
 final class TxnRun {
-    /** The changes of a transaction. */
+    /** Target of a transaction's writes. */
     interface Writes {
         KvResult.Written write(KvCommand.Put put) throws IOException;
 
@@ -46,7 +47,7 @@ final class TxnRun {
         long revision();
     }
 
-    /** In place of the changes, for a transaction that only reads a view at this revision. */
+    /** Stand-in for a transaction that only reads a view at this revision. */
     record NoWrites(long revision) implements Writes {
         @Override
         public KvResult.Written write(KvCommand.Put put) {
@@ -67,7 +68,7 @@ final class TxnRun {
         leftInEntryBytes = Limits.ENTRY_READ_BYTES_MAX;
     }
 
-    /** @param kept whether the answer is stored for its idempotency key */
+    /** @param kept whether the response is stored for its idempotency key */
     KvResult run(KvCommand.Txn txn, KeySource source, Writes writes, boolean kept) throws IOException {
         keys = source;
         long comparedBytes = comparedBytes(txn.compares());
@@ -153,7 +154,7 @@ final class TxnRun {
         };
     }
 
-    /** Number of bytes that the compares read at most. A value of another length than the expected one is not read. */
+    /** Maximum number of bytes that the compares read. A value of another length than the expected one is not read. */
     private long comparedBytes(List<TxnCompare> compares) throws IOException {
         long bytes = 0;
         for (TxnCompare compare : compares) {

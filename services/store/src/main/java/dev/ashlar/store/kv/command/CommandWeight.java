@@ -29,7 +29,7 @@ import dev.ashlar.store.keyspace.KeyspaceSubmission;
  * @param operations number of operations on single keys; at least {@link #HEAVY} when the work depends on stored data
  */
 public record CommandWeight(int scope, int operations) {
-    /** Operations from which an entry is heavy: one more than a full batch of puts. */
+    /** Number of operations from which an entry is heavy: one more than a full batch of puts. */
     public static final int HEAVY = Limits.BATCH_COMMANDS_MAX + 1;
 
     public static final CommandWeight UNKNOWN = new CommandWeight(Scope.ALL, HEAVY);
@@ -64,7 +64,10 @@ public record CommandWeight(int scope, int operations) {
         }
     }
 
-    /** Protobuf writes fields in the order of their numbers, so the keyspace precedes the request. */
+    /**
+     * Weighs a command of etcd's API. Protobuf writes fields in the order of their numbers, so the keyspace precedes
+     * the request.
+     */
     private static CommandWeight ofKeyspaceCommand(CodedInputStream in) throws IOException {
         int tag = in.readTag();
         if (WireFormat.getTagFieldNumber(tag) == KeyspaceCommand.STAMP_MS_FIELD_NUMBER) {
@@ -99,7 +102,7 @@ public record CommandWeight(int scope, int operations) {
         DELETION
     }
 
-    /** Reads the message that follows a tag. Counts both branches of a transaction. */
+    /** Counts the operations in the message that follows a tag, including both branches of a transaction. */
     private static int operations(CodedInputStream in, int messageTag, Part part) throws IOException {
         if (WireFormat.getTagWireType(messageTag) != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
             return skip(in, messageTag, HEAVY);
@@ -113,7 +116,10 @@ public record CommandWeight(int scope, int operations) {
         return Math.max(1, operations);
     }
 
-    /** A field with its default value, such as an empty {@code range_end}, is absent. */
+    /**
+     * Counts the operations in one field. Its presence is enough to decide, since protobuf omits a field with its
+     * default value, such as an empty {@code range_end}.
+     */
     private static int operationsOfField(CodedInputStream in, int tag, Part part) throws IOException {
         int field = WireFormat.getTagFieldNumber(tag);
         return switch (part) {

@@ -9,8 +9,8 @@ import dev.ashlar.store.kv.row.Keys;
  * is applied, in the same log that decides who holds the lock, so nothing can come between the check and the write.
  *
  * @param token revision at which the lock was acquired
- * @param lease in a keyspace, the lease of the lock from {@code Ashlar-Lease}; 0 for any. It tells holds apart whose
- *     tokens are equal, since a keyspace that was deleted and created again repeats its revisions
+ * @param lease in a keyspace, the lease of the lock from {@code Ashlar-Lease}; 0 for any. It distinguishes two
+ *     acquisitions with equal tokens, since a keyspace that was deleted and created again repeats its revisions
  */
 public record FencingToken(String lock, long token, long lease) {
     private static final int DIGITS_MAX = 18;
@@ -26,13 +26,13 @@ public record FencingToken(String lock, long token, long lease) {
         this(lock, token, 0);
     }
 
-    /** Whether this is the fence of a hold in a keyspace, given the create revision and the lease of its key. */
+    /** Whether this token matches a lock in a keyspace, given the create revision and the lease of the lock's key. */
     public boolean isOf(long createRevision, long keyLease) {
         return createRevision == token && keyLease != 0 && (lease == 0 || lease == keyLease);
     }
 
     /**
-     * The error for a write whose hold has ended.
+     * The error for a write whose writer no longer holds the lock.
      *
      * @param current token of the present holder; 0 when the lock is free
      */

@@ -15,10 +15,11 @@ import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.kv.row.KeyTableStatus;
 
 /**
- * The keys that a command or a read of the HTTP API is for: the key table of the shard, or one of the keyspaces of shard 0.
+ * Target of a command or a read of the HTTP API: the key table of the shard, or one of the keyspaces of shard 0.
  *
  * @param number number of the keyspace, which is never used again; negative for the key table
- * @param hasToken whether the cluster has checked a token of the request. As on etcd's port, etcd's users have no effect then
+ * @param hasToken whether the request had a valid access token of the cluster. If so, etcd's users and roles do not
+ *     apply, as on etcd's port
  */
 public record KeyspaceRef(int number, boolean hasToken) {
     public static final KeyspaceRef KEY_TABLE = new KeyspaceRef(-1, false);
@@ -28,14 +29,14 @@ public record KeyspaceRef(int number, boolean hasToken) {
     }
 
     /**
-     * The keyspace whose share of a store a command uses, and the {@link dev.ashlar.raft.Scope} of a read. The key table
-     * counts as {@code default}.
+     * The keyspace to which a command's use of queues and budgets is charged, and the {@link dev.ashlar.raft.Scope} of
+     * a read. The key table counts as {@code default}.
      */
     public int tenant() {
         return isKeyTable() ? Keyspaces.DEFAULT : number;
     }
 
-    /** Throws {@code invalid_argument} for a command that needs the key table. */
+    /** Throws {@code invalid_argument} if the command needs the key table and this is another keyspace. */
     public void check(KvCommand command) {
         boolean isServed =
                 switch (command) {
@@ -54,7 +55,10 @@ public record KeyspaceRef(int number, boolean hasToken) {
         }
     }
 
-    /** The oldest data format that has a command for these keys. Stores that do not read that format skip the command. */
+    /**
+     * Returns the oldest data format that the envelope of this command may name for this target. Stores that do not
+     * read that format skip the command.
+     */
     public int formatOf(KvCommand command, Optional<FencingToken> fence) {
         if (command instanceof KvCommand.Renew || command instanceof KvCommand.Batch) {
             return DataDirectory.FORMAT_5;
@@ -92,7 +96,7 @@ public record KeyspaceRef(int number, boolean hasToken) {
                         + " changed; use etcd's API, or give the cluster tokens");
     }
 
-    /** Throws while a keyspace has only a part of its keys. */
+    /** Throws while a keyspace has only a part of its keys, as during a restore or the revocation of a large lease. */
     public static void checkThatOpen(Keyspace keyspace) {
         try {
             keyspace.checkThatOpen();
@@ -109,7 +113,7 @@ public record KeyspaceRef(int number, boolean hasToken) {
                 closed.text().replaceFirst("^ashlar: ", ""));
     }
 
-    /** The refusal for a keyspace that was deleted. It is no 404, which clients take for a missing key. */
+    /** The refusal for a keyspace that was deleted. It is not a 404, which clients would mistake for a missing key. */
     public static ApiException deleted() {
         return new ApiException(ErrorCode.CONFLICT, "the keyspace was deleted. Nothing was changed");
     }

@@ -9,8 +9,8 @@ import dev.ashlar.store.kv.row.ContentTypes;
 import dev.ashlar.store.kv.row.Keys;
 
 /**
- * Mutation of one shard. A new kind of command needs a record here, a case in {@link KvCommandCodec} and a case in
- * {@code KvStateMachine}; the compiler names the places.
+ * Command of the HTTP API for one shard, usually a mutation. A new kind of command needs a record here, a case in
+ * {@link KvCommandCodec} and a case in {@code KvStateMachine}; the compiler reports the switches that lack a case.
  *
  * <p>The constructors check the limits and throw {@link ApiException}, so every command that exists can be replicated.
  */
@@ -44,7 +44,7 @@ public sealed interface KvCommand {
     }
 
     /**
-     * Moves the expiry of a key that has a ttl, without a revision or an event. Needs data format 5.
+     * Moves the expiry of a key that has a TTL, without a revision or an event. Needs data format 5.
      *
      * @param ttlMs as in {@link Put}
      */
@@ -73,7 +73,7 @@ public sealed interface KvCommand {
 
     /**
      * Deletes an expired key. The leader proposes it. The command takes effect only if the key still has this revision
-     * and has expired by the shard's time, so a late one does no harm.
+     * and has expired by the shard's time, so a delayed command does no harm.
      */
     record Expire(String key, long revision) implements KvCommand {
         public Expire {
@@ -85,8 +85,8 @@ public sealed interface KvCommand {
     }
 
     /**
-     * Executes several steps atomically: {@code then} when every compare holds, otherwise {@code otherwise}. Each
-     * mutation takes a revision of its own.
+     * Executes several steps atomically: {@code then} when every compare holds, otherwise {@code otherwise}. In the key
+     * table, each mutation takes a revision of its own.
      */
     record Txn(List<TxnCompare> compares, List<TxnOp> then, List<TxnOp> otherwise) implements KvCommand {
         public Txn {
@@ -126,8 +126,9 @@ public sealed interface KvCommand {
     }
 
     /**
-     * Deletes keys that begin with {@code prefix}, in their order: at most {@link Limits#RANGE_DELETE_KEYS_MAX} keys,
-     * and until the search has passed over {@link Limits#RANGE_DELETE_ROW_BYTES_MAX}.
+     * Deletes keys that begin with {@code prefix}, in key order. One command examines at most
+     * {@link Limits#RANGE_DELETE_KEYS_MAX} keys, and stops earlier once their rows exceed
+     * {@link Limits#RANGE_DELETE_ROW_BYTES_MAX}.
      *
      * @param prefix empty for all keys of the shard
      * @param afterKey last key of the previous command: only later keys are deleted; empty for no bound
@@ -191,7 +192,7 @@ public sealed interface KvCommand {
         }
     }
 
-    /** Acquires a free lock, or prolongs a lock for the owner that holds it. */
+    /** Acquires a free lock, or renews a lock for the owner that holds it. */
     record Lock(String name, String owner, long ttlMs) implements KvCommand {
         public Lock {
             Keys.check(name);
@@ -214,10 +215,10 @@ public sealed interface KvCommand {
     }
 
     /**
-     * Question for the locks that are held. The leader answers it from its state, so it never comes into a log.
+     * Query for the locks that are held. The leader serves it from its state, so it never enters the log.
      *
-     * @param prefix beginning of their names; empty for all
-     * @param max maximum number of locks in the answer
+     * @param prefix prefix of the locks' names; empty for all
+     * @param max maximum number of locks in the response
      */
     record FindLocks(String prefix, int max) implements KvCommand {
         public FindLocks {
@@ -231,8 +232,9 @@ public sealed interface KvCommand {
     }
 
     /**
-     * Raises the revision of a restored shard to that of its backup, so that entity tags and fencing tokens do not come
-     * again. It forgets the history, and is refused for a shard with more than a short one. Since data format 3.
+     * Raises the revision of a restored shard to that of its backup, so that ETags and fencing tokens are not reused.
+     * The command deletes the history, and is refused if the history is too large for one log entry to delete. Since
+     * data format 3.
      */
     record Raise(long revision) implements KvCommand {
         public Raise {

@@ -84,7 +84,7 @@ public final class KvCommandCodec {
         return out.toBytes();
     }
 
-    /** Hash of what a command asks for, without its time and its sender. */
+    /** Hash of a command's type and body, without the fields of its envelope. */
     static long hash(KvCommand command) {
         ByteWriter out = new ByteWriter(expectedBytes(command));
         body(out, command);
@@ -371,8 +371,8 @@ public final class KvCommandCodec {
     }
 
     /**
-     * Number of bytes that {@link #encode} writes. Every write is encoded, and with this number one array of the right
-     * length is enough.
+     * Number of bytes that {@link #encode} writes. Encoding is on the path of every write, and the exact size lets it
+     * allocate a single array.
      */
     public static int expectedBytes(KvEnvelope envelope) {
         boolean idempotent = !envelope.idempotencyKey().isEmpty();

@@ -9,7 +9,7 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.kv.row.Keys;
 
 /**
- * Command with everything else that the log must know about it.
+ * Command together with the metadata that the log stores for it.
  *
  * @param command the mutation
  * @param format data format, from {@link #FORMAT_FIRST} to {@link #FORMAT_MAX}, by whose rules every replica applies
@@ -32,7 +32,7 @@ public record KvEnvelope(
         Optional<FencingToken> fence,
         KeyspaceRef keyspace,
         boolean isReplay) {
-    /** Format that every version reads. */
+    /** Format that every release reads. */
     static final int FORMAT_FIRST = 1;
 
     /** Newest format whose rules this version knows. */

@@ -20,15 +20,18 @@ public final class KvFrames {
     /** Size of an item in a page besides its texts and its value: lengths and numbers, in bytes. */
     private static final int ITEM_BYTES = 40;
 
-    /** Flags of a page. Only a shard of data format 4 sets more than the first, so no store of release 0.1.0 meets them. */
+    /**
+     * Flags of a page. Only shards of data format 4 or later set a flag other than {@code MORE}, so no store of release
+     * 0.1.0 receives those flags.
+     */
     private static final int MORE = 1;
 
     private static final int OMITS = 2;
 
-    /** Each item ends with whether it has a lease. */
+    /** Flag: each item ends with a byte that tells whether the item has a lease. */
     private static final int LEASES = 4;
 
-    /** The flags are followed by the page's revision. Only a request with a revision gets such a page. */
+    /** Flag: the flags are followed by the page's revision. Only a request with a revision gets such a page. */
     private static final int REVISION = 8;
 
     /** Command that another store has sent. */
@@ -124,7 +127,7 @@ public final class KvFrames {
                 : Optional.empty();
     }
 
-    /** Puts a byte in front that tells what follows. */
+    /** Prepends a tag byte that identifies the kind of the content. */
     public static byte[] tagged(int tag, byte[] bytes) {
         byte[] tagged = new byte[bytes.length + 1];
         tagged[0] = (byte) tag;

@@ -54,7 +54,7 @@ public sealed interface KvResult {
      * The requesting owner holds the lock.
      *
      * @param token revision at which the lock was acquired
-     * @param acquired false when the owner held the lock before and has prolonged it
+     * @param acquired false when the owner held the lock before and has renewed it
      */
     record LockHeld(long token, boolean acquired) implements KvResult {}
 
@@ -65,7 +65,10 @@ public sealed interface KvResult {
         }
     }
 
-    /** A step of a restore is done. Later writes get higher revisions than this one. */
+    /**
+     * A {@link KvCommand.Raise} or a {@link KvCommand.Closing} was applied. Later writes get higher revisions than this
+     * one.
+     */
     record Raised(long revision) implements KvResult {}
 
     /** Another owner holds the lock, for at most {@code leftMs} milliseconds of the shard's time. */

@@ -8,8 +8,8 @@ import dev.ashlar.raft.Command;
 import dev.ashlar.store.kv.row.Keys;
 
 /**
- * Command on its way through the log of its shard. The replica that submitted the command applies the decoded form from
- * here; the others decode {@link #bytes()}.
+ * Command that this replica submits to its shard's log, with the callback for the result. This replica applies the
+ * envelope without decoding; the other replicas decode {@link #bytes()}.
  */
 public final class KvSubmission implements Command {
     private final KvEnvelope envelope;
@@ -53,8 +53,9 @@ public final class KvSubmission implements Command {
     }
 
     /**
-     * Creates a submission of a range deletion whose keys the leader has looked for. The shard treats it as the request
-     * of the client: a retry gets this answer, also from a leader that submits the request unchanged.
+     * Creates a submission of a range deletion whose range the leader has narrowed ({@link NarrowRange}). The request
+     * hash is that of the client's original range, so a retry gets the stored response, even through a leader that
+     * submits the range unchanged.
      *
      * @param format data format at which the cluster is finalized
      */
@@ -81,7 +82,7 @@ public final class KvSubmission implements Command {
      * Creates a submission of a part of a range deletion: the keys that the leader has found, in one command, so that
      * readers see all of the deletions or none. A key that was written after the search has another revision and stays.
      *
-     * @param callback gets {@link KvResult.RangeDeleted}, with the place where the next part begins
+     * @param callback gets {@link KvResult.RangeDeleted}, with the key after which the next part begins
      */
     public static KvSubmission ofKeys(
             RangeKeys found, int format, long nowMs, KeyspaceRef keyspace, KvCallback callback) {
@@ -137,7 +138,10 @@ public final class KvSubmission implements Command {
         return envelope.keyspace().tenant();
     }
 
-    /** Locks and ttls are the leases of this API. A release has the same priority, so that the two keep their order. */
+    /**
+     * Gives locks and TTL renewals the priority of keep-alives, since they are the HTTP API's equivalent of leases. An
+     * unlock has the same priority, so that a lock and its unlock keep their order.
+     */
     @Override
     public Priority priority() {
         return switch (command()) {

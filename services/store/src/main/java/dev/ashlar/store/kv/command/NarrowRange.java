@@ -6,12 +6,13 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.store.kv.row.Keys;
 
 /**
- * Range deletion without the ends of its range in which no key exists, so that applying it does not pass over the
- * tombstones there. It deletes the same keys as the whole range. Keys that are written to the ends after the search
- * stay, as in any range deletion.
+ * Narrows a range deletion to the part of its range that has keys, so that applying the command does not iterate over
+ * RocksDB's tombstones at both ends. The narrowed command deletes the same keys as the original. Keys that are written
+ * to the trimmed ends after the search stay, as in any range deletion.
  *
- * <p>It serves requests with an idempotency key: the shard stores their answer for one command, which every version
- * must know. Tombstones between the first and the last key of the range are still passed over.
+ * <p>Leaders narrow the requests that have an idempotency key. The shard stores one response for such a request, so the
+ * request must remain a single command of a kind that every release knows. Applying it still iterates over the
+ * tombstones between the first and the last key.
  */
 public final class NarrowRange {
     private static final String HIGHEST = Character.toString(Character.MAX_CODE_POINT);
@@ -23,7 +24,7 @@ public final class NarrowRange {
         boolean isLast = found.lastKey().isEmpty();
         List<KvCommand.Delete> deletions = found.deletions();
         if (deletions.size() < found.keys().size()) {
-            // A key without a name cannot bound the range.
+            // A key that /v1/kv cannot name cannot serve as a bound.
             return new KvCommand.DeleteRange(range.prefix(), range.afterKey(), found.boundary());
         }
         if (deletions.isEmpty()) {

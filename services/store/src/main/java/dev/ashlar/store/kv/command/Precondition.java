@@ -1,7 +1,7 @@
 package dev.ashlar.store.kv.command;
 
 /** Condition on a key under which a command takes effect. It is checked when the command is applied, never before. */
-// An interface without default methods is not initialized with its records, so the two cannot wait for each other.
+// An interface without default methods is not initialized with its records, so their initializers cannot deadlock.
 @SuppressWarnings("ClassInitializationDeadlock")
 public sealed interface Precondition {
     /** Always holds. */
@@ -10,7 +10,9 @@ public sealed interface Precondition {
     /** The key must not exist: {@code If-None-Match: *}. */
     record Absent() implements Precondition {}
 
-    /** As {@link Absent}, for a put of a restore: it passes while the keys are closed to clients. Needs data format 4. */
+    /**
+     * As {@link Absent}, for a put of a restore: it passes while the keys are closed to clients. Needs data format 4.
+     */
     record Restored() implements Precondition {}
 
     /** The key must exist: {@code If-Match: *}. */

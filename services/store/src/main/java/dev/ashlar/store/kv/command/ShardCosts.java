@@ -24,14 +24,15 @@ import dev.ashlar.store.keyspace.KeyspaceReader;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
 
 /**
- * Measures the commands of a shard whose memory depends on stored keys: range deletions, ends of leases, and all writes to a
- * keyspace that is being cleaned. It refuses a deletion that would not fit the heap (S8). Thread-safe.
+ * Measures the commands of a shard whose memory use depends on stored keys: range deletions, revocations and expiries
+ * of leases, and all writes to a keyspace that is being cleaned. It refuses a deletion that would not fit the heap
+ * (S8). Thread-safe.
  */
 public final class ShardCosts implements CommandCosts {
     private static final int THREADS = 2;
     private static final long IDLE_THREAD_S = 10;
 
-    /** Size up to which a keyspace has too little to clean to matter. */
+    /** Size up to which the cost of cleaning a keyspace is negligible. */
     private static final long SMALL_KEYSPACE_BYTES = 1 << 20;
 
     private final KeyspaceReader state;
@@ -98,7 +99,8 @@ public final class ShardCosts implements CommandCosts {
             }
             long memory = work.memoryBytes();
             if (isCleaning) {
-                // Earlier entries may have left a step almost due. A range ends its entry in any case.
+                // The first command pays for a whole cleaning step, since earlier entries may have left one almost due.
+                // A range deletion ends its entry in any case.
                 memory += costs.isEmpty() ? CommandMeter.CLEANING_BYTES : cleaningBytes(meter, command);
             }
             costs.add(new Work(work.rows(), memory, false));
@@ -111,11 +113,15 @@ public final class ShardCosts implements CommandCosts {
         return costs;
     }
 
-    /** Empty if the command is large, and the keys that it will meet are not all visible. */
+    /**
+     * Returns the cost of a command of etcd's API. Empty if the command is large and the view may still lack keys that
+     * the command will delete.
+     */
     private Optional<Cost> cost(CommandMeter meter, KeyspaceSubmission submission, boolean isExact) throws IOException {
         KeyspaceCommand command = submission.command();
         if (!CommandMeter.deletesStoredKeys(command)) {
-            // The writes after a compaction wait for it, so that they are known to pay for its cleaning.
+            // A compaction counts as heavy: later writes wait for it, so that their cost includes the cleaning that it
+            // causes.
             return Optional.of(new Work(submission.rows(), 0, command.hasCompaction()));
         }
         if (CommandMeter.endsLease(command)) {

@@ -13,8 +13,8 @@ import dev.ashlar.store.kv.row.ItemMeta;
 import dev.ashlar.store.kv.row.Rows;
 
 /**
- * Encoding of transactions and their results. It is strict like {@link KvCommandCodec}: a result counts only if the
- * reader is not bad afterwards.
+ * Encoding of transactions and their results. It is strict like {@link KvCommandCodec}: a decoded value is valid only
+ * if {@link ByteReader#bad} is false afterwards.
  */
 final class TxnCodec {
     private static final int GET = 1;

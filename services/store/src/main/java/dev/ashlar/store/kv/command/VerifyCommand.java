@@ -3,9 +3,9 @@ package dev.ashlar.store.kv.command;
 import dev.ashlar.raft.Command;
 
 /**
- * Command that makes every replica keep a view of its state at the same place in the log, for a checksum. It changes
- * nothing, not even the shard's time. No other command begins with its first byte, so a version that does not know the
- * command ignores it, and stays equal to the versions that do.
+ * Command that makes every replica keep a view of its state at the same log index, for a checksum. It changes nothing,
+ * not even the shard's time. No other command begins with its first byte, so a release that does not know the command
+ * ignores it, and keeps the same state as the releases that know it.
  */
 public final class VerifyCommand implements Command {
     private static final byte KIND = 'V';

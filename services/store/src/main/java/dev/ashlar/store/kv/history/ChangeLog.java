@@ -7,8 +7,8 @@ import dev.ashlar.store.kv.row.Rows;
 import dev.ashlar.store.kv.row.ShardCounters;
 
 /**
- * What a change of a key does beside the key's own rows: it takes the next revision of the shard, adds an event to the history,
- * and moves the row that tells when the key expires. Applying thread only.
+ * Bookkeeping for each change of a key, beside the key's own rows. A change takes the next revision of the shard, adds
+ * an event to the history, and updates the expiry index. Applying thread only.
  */
 public final class ChangeLog {
     private final ShardCounters counters;
@@ -33,7 +33,7 @@ public final class ChangeLog {
         return counters.timeMs;
     }
 
-    /** Revision of the oldest event in the history; 0 while it has no row. */
+    /** Revision of the oldest event in the history; 0 while the history is empty. */
     public long firstInHistory() {
         return counters.historyFirst;
     }
@@ -55,7 +55,7 @@ public final class ChangeLog {
         history.add(HistoryEvent.Kind.DELETE, ++counters.revision, name);
     }
 
-    /** Deletes the row that tells when a key expires, if it has one. */
+    /** Deletes a key's row in the expiry index, if the key has a TTL. */
     public void forgetExpiry(byte[] name, ItemMeta meta) {
         if (meta.expiresAtMs() != 0) {
             batch.delete(Rows.expiry(meta.expiresAtMs(), name));
@@ -67,7 +67,7 @@ public final class ChangeLog {
         moveExpiry(name, before, after);
     }
 
-    /** Moves the row that tells when a key expires. */
+    /** Replaces a key's row in the expiry index. */
     public void moveExpiry(byte[] name, ItemMeta before, ItemMeta after) {
         forgetExpiry(name, before);
         if (after.expiresAtMs() != 0) {

@@ -27,11 +27,12 @@ import dev.ashlar.store.kv.row.ShardCounters;
  * <ol>
  *   <li>Every mutation adds one event, and the events of one log entry form one row: {@code varint time, varint count},
  *       then for each event its kind, its key, and for a put the item as it is stored. Revisions have no gaps, so the
- *       row's key, the revision of its first event, tells those of all events.
- *   <li>From data format 4 on, a put has a {@link ValueReference} in place of its item. A row with such events has 0 and its
- *       size with their values after its time. {@link #read} fills the values in.
- *   <li>The history is part of the applied state: every replica has the same, a snapshot carries it, and a restart
- *       keeps it.
+ *       row's key, the revision of its first event, gives the revisions of all its events.
+ *   <li>From data format 4 on, a put has a {@link ValueReference} in place of its item. In a row with such events, the
+ *       time is followed by a 0 and by the row's size including the referenced values. {@link #read} fills the values
+ *       in.
+ *   <li>The history is part of the applied state: every replica has the same history, a snapshot carries it, and a
+ *       restart keeps it.
  *   <li>The history keeps the newest events, up to a number, a size and an age by the shard's time. Older events are
  *       deleted row by row when an entry is applied, a bounded number at a time. So the content depends on the log
  *       alone (S3). The newest row always stays.
@@ -59,7 +60,7 @@ public final class History {
         }
     }
 
-    /** Row without its events. {@code bytes} includes the values that it refers to. */
+    /** Header of a history row. {@code bytes} includes the values that the row refers to. */
     public record RowMeta(long first, long count, long bytes, long timeMs) {}
 
     private static final int PRUNED_PER_ENTRY_MAX = 512;
@@ -69,20 +70,22 @@ public final class History {
     /** Size above which readers get a row in parts. The row of a range deletion has up to 49 MiB. */
     static final int PART_BYTES = 4 << 20;
 
-    /** RocksDB cannot read from the middle of a row, so readers of large rows take turns. */
+    /** RocksDB cannot read from the middle of a row, so this lock lets only one thread at a time load a large row. */
     static final Object LARGE_READ = new Object();
-    /** Limit for one read ahead. Rows are read whole, and the applying thread waits meanwhile. */
+    /** Limit for one refill of {@link #oldest}. Rows are read whole, and the applying thread waits meanwhile. */
     private static final int LOOK_AHEAD_BYTES = 1 << 20;
 
     /** Maximum length of four varints. */
     static final int HEADER_BYTES = 40;
 
-    /** Kind of a put with a {@link ValueReference}, after those of {@link HistoryEvent.Kind}. */
+    /** Event kind of a put with a {@link ValueReference}. It follows the ordinals of {@link HistoryEvent.Kind}. */
     private static final int REFERENCE = 4;
 
     private final Window window;
     private final Database database;
-    /** Cache of the oldest rows, without a gap, which saves a read per entry. It can be rebuilt from the rows. */
+    /**
+     * Headers of the oldest rows, without a gap. This cache saves a read per entry. It can be rebuilt from the rows.
+     */
     private final Deque<RowMeta> oldest = new ArrayDeque<>();
     /** Rows of this turn, which the database does not have yet. */
     private final List<RowMeta> turn = new ArrayList<>();
@@ -184,8 +187,9 @@ public final class History {
     }
 
     /**
-     * Deletes all events, after which revisions may have a gap. Returns false, and deletes nothing, when one entry cannot
-     * delete them all. What is counted for that is the same on every replica.
+     * Deletes all events, after which revisions may have a gap. Returns false, and deletes nothing, when the history is
+     * too large for one log entry to delete. That decision uses only replicated counters, so it is the same on every
+     * replica.
      */
     public boolean forget(ShardCounters counters, TurnBatch batch) throws IOException {
         long kept = counters.historyFirst == 0 ? 0 : counters.revision - count - counters.historyFirst + 1;
@@ -246,7 +250,7 @@ public final class History {
             RowMeta row = meta(iterator.key(), new ByteReader(header, 0, Math.min(size, header.length)), size);
             metas.add(row);
             bytes += size;
-            // Another step would read a block for nothing, or pass over tombstones.
+            // Stop at the newest row: a further step would read a needless block, or iterate over tombstones.
             boolean newest = row.first() + row.count() > writtenRevision;
             if (newest || metas.size() == LOOK_AHEAD_ROWS || bytes >= LOOK_AHEAD_BYTES) {
                 break;
@@ -269,9 +273,8 @@ public final class History {
     }
 
     /**
-     * Reads rows, beginning with the one that has the event after {@code after}, up to a size or a single larger row.
-     * Of a row above {@link #PART_BYTES}, the result has the next part.
-     * Any thread may call this.
+     * Reads rows, beginning with the row that has the event after {@code after}, until they reach {@code bytesMax}. A
+     * row above {@link #PART_BYTES} is returned in parts, one for each call. Any thread may call this.
      */
     public static HistoryRows read(RocksIterator iterator, long after, int bytesMax) throws IOException {
         ShardCounters counters = counters(iterator);
@@ -287,8 +290,8 @@ public final class History {
         long bytes = 0;
         iterator.seekForPrev(Rows.history(after + 1));
         for (long last = after; last < counters.revision && bytes < bytesMax; ) {
-            // There is never a step beyond the newest row. The rows behind it, such as those of released locks, may all
-            // be tombstones, and passing over them would cost more than all the rest.
+            // Never step beyond the newest row. The rows after it, such as those of released locks, may all be
+            // tombstones, and iterating over them would cost more than the whole read.
             if (!at(iterator)) {
                 throw new IOException("the history has no row for revision " + (last + 1));
             }
@@ -359,7 +362,7 @@ public final class History {
     }
 
     /**
-     * Passes over an event, and returns its size with the value that it refers to.
+     * Skips an event, and returns its size including the value that it refers to.
      *
      * @param keys gets the key of a put or a deletion
      */
@@ -379,8 +382,9 @@ public final class History {
     }
 
     /**
-     * Passes over rows without a put or a deletion of a wanted key, and reads no values. Stops after {@code bytesMax} bytes, and
-     * before any row that {@link #read} must judge. Any thread may call this.
+     * Skips rows without a put or a deletion of a wanted key, and reads no values. Stops after {@code bytesMax} bytes,
+     * and before a row that is too large, damaged or after a gap, which it leaves to {@link #read}. Any thread may call
+     * this.
      *
      * @param to last revision of interest, which the history must have
      * @return a revision from {@code after} to {@code to}, up to which no event after {@code after} is wanted
@@ -421,7 +425,10 @@ public final class History {
 
     /** Row whose events are still to be read. */
     record StoredRow(RowMeta meta, ByteReader events) {
-        /** The row as readers and other stores get it: each put with its whole item. */
+        /**
+         * Resolves the value references, and returns the row as readers and other stores get it: each put with its
+         * whole item.
+         */
         HistoryRows.Row withValues(ValueReference.Reader values, List<String> laterKeys) throws IOException {
             ByteWriter out = new ByteWriter((int) meta.bytes());
             out.varint(meta.timeMs());

@@ -9,14 +9,15 @@ import dev.ashlar.store.kv.row.Item;
  *
  * @param key key of the item, or name of the lock
  * @param item the item that was written; empty for every other kind
- * @param sharedChars length of the longest prefix that the key shares with a later put or deletion of the same log entry:
- *     {@link #NO_LATER_KEY} without one, and {@link #SAME_KEY} when the key itself changes again, or may
+ * @param sharedChars length of the longest prefix that the key shares with a later put or deletion of the same log
+ *     entry: {@link #NO_LATER_KEY} if there is no such change, and {@link #SAME_KEY} if the entry changes the same key
+ *     again, or might
  */
 public record HistoryEvent(long revision, Kind kind, String key, Optional<Item> item, int sharedChars) {
     static final int NO_LATER_KEY = -1;
     static final int SAME_KEY = Integer.MAX_VALUE;
 
-    /** An event of which it is not known what follows it. */
+    /** Creates an event without knowledge of the later events of its log entry. */
     public HistoryEvent(long revision, Kind kind, String key, Optional<Item> item) {
         this(revision, kind, key, item, SAME_KEY);
     }
@@ -31,7 +32,7 @@ public record HistoryEvent(long revision, Kind kind, String key, Optional<Item> 
         return sharedChars != SAME_KEY;
     }
 
-    /** Whether the log entry has no later change below a prefix of the key. */
+    /** Whether the log entry has no later change of any key with this prefix. The event's key must have the prefix. */
     public boolean isLastBelow(String prefix) {
         return sharedChars < prefix.length();
     }

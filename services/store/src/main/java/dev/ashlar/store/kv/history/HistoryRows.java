@@ -20,8 +20,8 @@ public record HistoryRows(List<Row> rows, long revision, boolean compacted) {
     /**
      * Row whose first event has the revision {@code first}.
      *
-     * @param laterKeys for a part of a large row, the {@linkplain LaterKeys#nearest nearest keys} of the later parts; no keys
-     *     when the row ends its log entry
+     * @param laterKeys for a part of a large row, the {@linkplain LaterKeys#nearest nearest keys} of the later parts;
+     *     no keys when the row ends its log entry
      */
     @SuppressWarnings("ArrayRecordComponent") // The bytes come from the database, and nobody changes them.
     public record Row(long first, byte[] bytes, List<String> laterKeys) {

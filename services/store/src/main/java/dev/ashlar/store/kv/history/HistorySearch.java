@@ -49,8 +49,9 @@ public final class HistorySearch {
     private boolean isAtNextRow;
 
     /**
-     * @param candidates gives the highest revision up to its argument that may match; the search skips the rows between
-     * @param matchesMax number of calls of {@link #next} at most
+     * @param candidates gives the highest revision up to its argument that may match; the search skips the rows in
+     *     between
+     * @param matchesMax maximum number of calls of {@link #next}
      */
     public HistorySearch(RocksIterator iterator, LongUnaryOperator candidates, Filter filter, int matchesMax)
             throws IOException {
@@ -115,7 +116,7 @@ public final class HistorySearch {
         throw new IOException("the history has no row for revision " + revision);
     }
 
-    /** Keeps copies of the newest matches of the row at the iterator, so that a large row is soon garbage. */
+    /** Keeps copies of the newest matches of the row at the iterator, so that a large row can be garbage-collected. */
     private void searchRow() throws IOException {
         byte[] value = iterator.value();
         ByteReader events = new ByteReader(value, 0, value.length);

@@ -10,8 +10,9 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The keys that a log entry changes after an event. They tell whether the event is the entry's last one for a watch, whatever its
- * prefix. Only the two nearest keys in sort order matter, because no other key shares a longer prefix with that of the event.
+ * Collector of the keys that a log entry changes after an event. These keys tell whether the event is the entry's last
+ * one for a watch on any prefix. Only the two neighbours of the event's key in sort order matter, because no other key
+ * shares a longer prefix with that key.
  */
 final class LaterKeys {
     private final NavigableSet<String> own;
@@ -41,7 +42,10 @@ final class LaterKeys {
                 .toList();
     }
 
-    /** Sets {@link HistoryEvent#sharedChars} in consecutive events of one entry, given the nearest keys after the last of them. */
+    /**
+     * Sets {@link HistoryEvent#sharedChars} in consecutive events of one entry, given the nearest keys after the last
+     * of them.
+     */
     static void annotate(List<HistoryEvent> events, List<String> following) {
         NavigableSet<String> later = new TreeSet<>(following);
         for (int i = events.size() - 1; i >= 0; i--) {

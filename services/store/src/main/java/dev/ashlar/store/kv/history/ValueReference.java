@@ -13,10 +13,10 @@ import dev.ashlar.store.kv.row.ByteWriter;
 import dev.ashlar.store.kv.row.Rows;
 
 /**
- * A put in the history whose value is in a change of the key table, so that the value is stored once.
+ * Pointer from a put in the history to its value in the key table, so that the value is stored only once.
  *
  * @param header the item without its value
- * @param revision revision of etcd's API
+ * @param revision MVCC revision of the put, as etcd's API reports it
  * @param change number of the change within that revision
  */
 @SuppressWarnings("ArrayRecordComponent") // Short-lived, and never compared.
@@ -36,7 +36,7 @@ public record ValueReference(byte[] header, int keyspace, long revision, int cha
                         in.varint()));
     }
 
-    /** Reader of the values of references in their order, on one iterator. */
+    /** Reader that resolves consecutive references with one iterator. */
     static final class Reader {
         private final RocksIterator iterator;
         private long lastRevision = Long.MIN_VALUE;
@@ -47,7 +47,7 @@ public record ValueReference(byte[] header, int keyspace, long revision, int cha
 
         ByteString value(ValueReference reference) throws IOException {
             byte[] row = new RowKeys(reference.keyspace()).change(reference.revision(), reference.change());
-            // A step costs a fraction of a seek, and most events follow each other in the table too.
+            // next() costs a fraction of a seek, and consecutive events mostly have adjacent rows in the table.
             boolean isNear = reference.revision() <= lastRevision + 1;
             if (isNear) {
                 iterator.next();

@@ -89,7 +89,7 @@ public final class ByteReader {
         return text;
     }
 
-    /** Makes the reader bad, because what was read makes no sense. */
+    /** Marks the input as invalid, for a caller that has read a value which is not allowed. */
     public void markBad() {
         bad = true;
     }

@@ -78,7 +78,7 @@ public final class ContentTypes {
         return code <= KNOWN.size() ? KNOWN.get((int) code - 1) : "";
     }
 
-    /** The content type of a key's version, whose row has an empty one in place of {@link #DEFAULT}. */
+    /** Returns the content type of a stored version. Rows store {@link #DEFAULT} as an empty string. */
     public static String ofStored(String stored) {
         return stored.isEmpty() ? DEFAULT : stored;
     }

@@ -1,13 +1,14 @@
 package dev.ashlar.store.kv.row;
 
 /**
- * Time before which no row of one kind expires. A search begins there, and so does not pass over the tombstones of
- * earlier rows: a deleted row costs the database as much as one that exists, and every renewed ttl leaves one.
+ * Lower bound for the earliest time in an expiry index, of either keys or locks. A search seeks to this bound, the
+ * <em>front</em>, and so skips RocksDB's tombstones before it. Iterating over a tombstone costs as much as over a live
+ * row, and every renewal of a TTL leaves a tombstone.
  *
  * <ol>
- *   <li>A search moves the front to the first row that it found, or to an earlier one that was written since the search
+ *   <li>A search moves the front to the first row that it found, or to an earlier row that was written since the search
  *       began.
- *   <li>A new row moves the front back to itself, if the row is earlier.
+ *   <li>A new row that expires before the front moves the front back to the row's time.
  *   <li>The front is not stored on the disk. After a restart, and on a new leader, the first search begins at the first
  *       row.
  * </ol>
@@ -18,28 +19,28 @@ public final class ExpiryFront {
     private static final long NONE = Long.MAX_VALUE;
 
     private long atMs;
-    /** Earliest row of the turn that is not written yet, which a search does not see. */
+    /** Earliest expiry in the pending write batch, which a search does not see. */
     private long unwrittenMs = NONE;
-    /** Earliest row that the current search may not see. */
+    /** Earliest expiry among the added rows that the current search may miss. */
     private long sinceMs = NONE;
 
     private boolean replaced;
 
-    /** Must be called when the state was replaced by another, whose rows are unknown here. */
+    /** Must be called when all rows were replaced, for example by a snapshot. */
     public synchronized void reset() {
         atMs = 0;
         unwrittenMs = NONE;
         replaced = true;
     }
 
-    /** Must be called when a row was added to the turn. */
+    /** Must be called when a row was added to the pending write batch. */
     public synchronized void add(long expiresAtMs) {
         unwrittenMs = Math.min(unwrittenMs, expiresAtMs);
         sinceMs = Math.min(sinceMs, expiresAtMs);
         atMs = Math.min(atMs, expiresAtMs);
     }
 
-    /** Must be called when the turn was written. Searches that begin afterwards see all of it. */
+    /** Must be called when the batch was written. Searches that begin afterwards see all of its rows. */
     public synchronized void written() {
         unwrittenMs = NONE;
     }
@@ -51,7 +52,7 @@ public final class ExpiryFront {
         return atMs;
     }
 
-    /** Takes the time of the first row that the search found, or {@link Long#MAX_VALUE} when there is none. */
+    /** Records the time of the first row that the search found, or {@link Long#MAX_VALUE} when there is none. */
     public synchronized void found(long firstMs) {
         if (!replaced) {
             atMs = Math.min(firstMs, sinceMs);

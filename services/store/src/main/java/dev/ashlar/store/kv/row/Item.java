@@ -8,8 +8,8 @@ package dev.ashlar.store.kv.row;
  * @param createRevision revision of the shard that created the key
  * @param expiresAtMs shard time in milliseconds since 1970; 0 for never. An expired key stays until its expiry is
  *     applied
- * @param isLeased whether {@code expiresAtMs} is the end of a lease of etcd's API, and not of a ttl
- * @param lease ID of the lease; 0 for none, and in the page of a list from another store
+ * @param isLeased whether {@code expiresAtMs} is the end of a lease of etcd's API, and not of a TTL
+ * @param lease ID of the lease; 0 for none. Also 0 in a page from another store, since pages do not carry the ID
  */
 @SuppressWarnings("ArrayRecordComponent") // As in KvCommand.Put: the bytes go to the socket without a copy.
 public record Item(

@@ -7,8 +7,8 @@ import java.util.OptionalInt;
 import dev.ashlar.mvcc.Keyspaces;
 
 /**
- * Numbers of keys in a shard. No row holds them, so they are counted while a checksum reads all rows. One thread counts, and
- * publishes the object afterwards.
+ * Numbers of keys in a shard. No row stores these numbers, so the keys are counted while a checksum reads all rows. One
+ * thread counts, and publishes the object afterwards.
  */
 public final class KeyCounts {
     private final Map<Integer, Long> byKeyspace = new HashMap<>();

@@ -3,7 +3,7 @@ package dev.ashlar.store.kv.row;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Reader of the keys of {@code /v1/kv} in the rows of a shard. As thread-safe as the table of those rows. */
+/** Reader of the keys of {@code /v1/kv} in the rows of a shard. It is thread-safe if the underlying table is. */
 public interface KeySource {
     /** Receiver of keys in their order. It must read neither values nor other keys. */
     @FunctionalInterface
@@ -17,6 +17,6 @@ public interface KeySource {
     /** Visits the keys of a range, from the highest one down if {@code reverse}. */
     void scan(NameRange range, boolean reverse, Visitor visitor) throws IOException;
 
-    /** When a key ends by the shard's time, through its ttl or its lease; 0 for never. */
+    /** Returns the shard's time at which a key expires, through its TTL or its lease; 0 for never. */
     long endMs(StoredKey key) throws IOException;
 }

@@ -9,10 +9,10 @@ import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.mvcc.Keyspaces;
 
 /**
- * What readers can see of a shard's key table without a read.
+ * Status of a shard's key table, which readers get from memory without a database read.
  *
  * @param row empty while the shard has an older data format
- * @param nextCleaningMs the shard's time from which a cleaning has something to do; {@link Long#MAX_VALUE} for never
+ * @param nextCleaningMs the shard's time from which cleaning has versions to delete; {@link Long#MAX_VALUE} for never
  * @param isBeingCopied whether {@code ashlar migrate} is copying an etcd into the table
  */
 public record KeyTableStatus(Optional<KeyTableRow> row, long nextCleaningMs, boolean isBeingCopied) {
@@ -29,7 +29,7 @@ public record KeyTableStatus(Optional<KeyTableRow> row, long nextCleaningMs, boo
      * The status for operators.
      *
      * @param mayMigrate whether the cluster is finalized at format 4
-     * @param obstacle why the migration cannot begin, which is an empty text if it can; absent before the first check
+     * @param obstacle why the migration cannot begin, or an empty string if it can; absent before the first check
      */
     public ShardFormat format(boolean mayMigrate, Optional<String> obstacle) {
         if (isComplete()) {
@@ -55,8 +55,8 @@ public record KeyTableStatus(Optional<KeyTableRow> row, long nextCleaningMs, boo
     }
 
     /**
-     * Whether a restore has closed the keys. Stores then refuse locks, watches and the history too. They do so before
-     * they propose or read, since data format 4 applies a lock's entry also while the keys are closed.
+     * Whether a restore has closed the keys. Stores then refuse locks, watches and the history too. Stores check this
+     * before they propose or read, since data format 4 applies lock commands even while the keys are closed.
      */
     public boolean isBeingRestored() {
         return isClosed() && !isBeingCopied;
@@ -71,7 +71,10 @@ public record KeyTableStatus(Optional<KeyTableRow> row, long nextCleaningMs, boo
                         + " interrupted ashlar migrate continues when it is repeated");
     }
 
-    /** The oldest data format that describes the shard's rows: the newest one of a command that it has applied. */
+    /**
+     * The data format that a store must support to read the shard's rows: the newest format of an applied command.
+     * Until the migration to the key table is complete, this is format 3.
+     */
     public int dataFormat() {
         return isComplete() ? Math.max(FORMAT, row.orElseThrow().getFormat()) : FORMAT - 1;
     }

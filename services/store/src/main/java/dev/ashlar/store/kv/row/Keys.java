@@ -85,7 +85,7 @@ public final class Keys {
         return key.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The key with these bytes; empty when {@code /v1/kv} cannot name it, though etcd's API can. */
+    /** Decodes a key. Returns an empty string for a key that only etcd's API accepts: too long, or not valid UTF-8. */
     public static String nameOf(byte[] bytes) {
         return bytes.length > Limits.KEY_BYTES_MAX ? "" : strictUtf8(bytes);
     }

@@ -14,20 +14,23 @@ import com.fasterxml.jackson.core.JsonToken;
 import dev.ashlar.common.Limits;
 
 /**
- * The keys that make up a lock in a keyspace. etcd's clients and Java clients of 0.7.0 use the same keys, so these
- * rules must not change. Pure.
+ * Naming rules for the keys that make up a lock in a keyspace. etcd's clients and Java clients of 0.7.0 use the same
+ * keys, so these rules must not change. Pure functions.
  *
  * <ol>
  *   <li>A waiter has an <em>entry</em> in etcd's queue: the key {@code NAME/LEASE}, attached to that lease. Other keys
- *       below {@code NAME/} are no entries.
- *   <li>A holder of etcd's API has the oldest entry.
- *   <li>A holder of the HTTP API has the key {@code NAME.lock}, with a lease and the value {@code {"owner":…,"id":…}}.
- *       Its create revision is the fencing token. The key of the holder's entry moves to the same lease, and keeps
- *       etcd's clients waiting.
+ *       below {@code NAME/} are not entries.
+ *   <li>A client of etcd's API holds the lock when its entry is the oldest.
+ *   <li>A client of the HTTP API holds the lock through the key {@code NAME.lock}, with a lease and the value
+ *       {@code {"owner":…,"id":…}}. Its create revision is the fencing token. The key of the holder's entry moves to
+ *       the same lease, and keeps etcd's clients waiting.
  * </ol>
  */
 public final class LockKeys {
-    /** Leaves room for a slash and a lease, so that lists and watches can name all keys of a lock. */
+    /**
+     * Longest name of a lock. It leaves room for a slash and a lease, so that lists and watches can name all keys of a
+     * lock.
+     */
     public static final int NAME_BYTES_MAX = Limits.KEY_BYTES_MAX - 17;
 
     private static final String SUFFIX = ".lock";
@@ -44,12 +47,12 @@ public final class LockKeys {
         return name + "/" + Long.toHexString(lease);
     }
 
-    /** The lock that a key with a lease would hold; empty unless the key ends with {@code .lock}. */
+    /** Returns the name of the lock that a leased key stands for; empty unless the key ends with {@code .lock}. */
     public static Optional<String> lockOfKey(byte[] key) {
         return before(key, SUFFIX);
     }
 
-    /** The lock in whose queue a key with this lease is an entry; empty for any other key. */
+    /** Returns the lock's name if a key with this lease is an entry in a lock's queue; otherwise empty. */
     public static Optional<String> lockOfEntry(byte[] key, long lease) {
         // Go's Mutex writes a negative lease with a sign, and the Lock call without.
         return lease == 0
@@ -71,8 +74,9 @@ public final class LockKeys {
     }
 
     /**
-     * The lease under which an owner of the HTTP API waits. It follows from the lock and the owner, so every store
-     * finds the owner's entry, and no store takes a candidate of an election with the same value for that owner.
+     * Returns the ID of the lease under which a client of the HTTP API waits for a lock. The ID is a hash of the lock's
+     * name and the owner. So every store finds the owner's entry, and no store mistakes an election candidate with the
+     * same value for that owner.
      */
     public static long waitingLease(String name, String owner) {
         try {
@@ -83,12 +87,12 @@ public final class LockKeys {
         }
     }
 
-    /** The owner of the HTTP API who waits with an entry; empty for an entry of etcd's API. */
+    /** Returns the owner in a queue entry that the HTTP API has written; empty for an entry of etcd's API. */
     public static Optional<String> waiterIn(String name, byte[] value, long lease) {
         return Optional.of(Keys.strictUtf8(value)).filter(owner -> waitingLease(name, owner) == lease);
     }
 
-    /** The name under which the HTTP API shows a holder of etcd's API. */
+    /** The name under which the HTTP API shows a holder that uses etcd's API. */
     public static String etcdOwner(long lease) {
         return OF_ETCD + HexFormat.of().toHexDigits(lease);
     }

@@ -22,22 +22,22 @@ public record NameRange(byte[] low, byte[] high) {
         return new NameRange(Keys.bytes(prefix), high);
     }
 
-    /** The part from a name on. */
+    /** Returns the part of this range at or above a name. */
     public NameRange from(byte[] name) {
         return Arrays.compareUnsigned(name, low) > 0 ? new NameRange(name, high) : this;
     }
 
-    /** The part after a name. The smallest name above it is the same one with a zero byte at its end. */
+    /** Returns the part of this range above a name. The successor of a name is that name plus a zero byte. */
     public NameRange after(byte[] name) {
         return from(Arrays.copyOf(name, name.length + 1));
     }
 
-    /** The part before a name, which is not empty. */
+    /** Returns the part of this range below a name. The name must not be empty. */
     public NameRange before(byte[] name) {
         return isOpen() || Arrays.compareUnsigned(name, high) < 0 ? new NameRange(low, name) : this;
     }
 
-    /** The part up to a name, with that name. */
+    /** Returns the part of this range at or below a name. */
     public NameRange through(byte[] name) {
         return before(Arrays.copyOf(name, name.length + 1));
     }

@@ -9,7 +9,10 @@ import com.google.protobuf.UnsafeByteOperations;
 
 import dev.ashlar.mvcc.PastKeys;
 
-/** The keys of a table as they were at an earlier revision. A lease has the end that it has now. */
+/**
+ * The keys of a table as they were at an earlier revision. Leases have no versions, so a leased key reports the current
+ * expiry of its lease.
+ */
 record PastSource(TableSource table, PastKeys past) implements KeySource {
     @Override
     public Optional<StoredKey> get(byte[] name) throws IOException {

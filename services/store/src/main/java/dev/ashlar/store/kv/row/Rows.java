@@ -14,13 +14,13 @@ import dev.ashlar.raft.state.Numbers;
  * <tr><td>{@code d} key</td><td>an {@linkplain #item(ItemMeta, String, byte[]) item}, in data formats 1 to 3</td></tr>
  * <tr><td>{@code f}</td><td>{@code KeyTableRow}, from data format 4 on</td></tr>
  * <tr><td>{@code h} revision (8 bytes)</td><td>the events of one log entry: {@code History}</td></tr>
- * <tr><td>{@code i} idempotency key</td><td>the answer to a request, see {@code IdempotencyWindow}</td></tr>
- * <tr><td>{@code j} number (8 bytes)</td><td>the order in which answers are deleted</td></tr>
+ * <tr><td>{@code i} idempotency key</td><td>the response to a request, see {@code IdempotencyWindow}</td></tr>
+ * <tr><td>{@code j} number (8 bytes)</td><td>the order in which responses are deleted</td></tr>
  * <tr><td>{@code s}</td><td>the counters: {@link ShardCounters}</td></tr>
  * <tr><td>{@code k}</td><td>rows of keyspaces, which {@code dev.ashlar.mvcc} describes</td></tr>
  * <tr><td>{@code l} name</td><td>a lock that is held: {@code LockTable.Held}</td></tr>
- * <tr><td>{@code y} expiry (8 bytes) name</td><td>varint token: which locks expire when</td></tr>
- * <tr><td>{@code x} expiry (8 bytes) key</td><td>varint revision: which keys expire when</td></tr>
+ * <tr><td>{@code y} expiry (8 bytes) name</td><td>varint token: the expiry index of locks</td></tr>
+ * <tr><td>{@code x} expiry (8 bytes) key</td><td>varint revision: the expiry index of keys</td></tr>
  * </table>
  */
 public final class Rows {
@@ -112,7 +112,7 @@ public final class Rows {
     }
 
     /**
-     * Encodes an item as histories and stored responses have it: flags, varint revision, varint age (revision − create
+     * Encodes an item for the history and for stored responses: flags, varint revision, varint age (revision − create
      * revision), [varint expiry], content type, then the value up to the end.
      */
     public static byte[] item(ItemMeta meta, String contentType, byte[] value) {

@@ -3,7 +3,7 @@ package dev.ashlar.store.kv.row;
 import java.io.IOException;
 
 /**
- * Counters of a shard, in one row that every turn rewrites. Applying thread only.
+ * Counters of a shard, in one row that is rewritten with each write batch that changes them. Applying thread only.
  *
  * <p>{@code timeMs} is the shard's time: the highest stamp of any command. So the time never goes back when leadership
  * moves to a store whose clock is behind. {@code firstAnswer} and {@code nextAnswer} are the bounds of the idempotency

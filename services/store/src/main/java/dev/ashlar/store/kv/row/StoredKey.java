@@ -11,7 +11,7 @@ import dev.ashlar.common.Limits;
  * @param name any bytes: etcd's API writes keys that {@code /v1/kv} cannot name
  * @param lease lease of etcd's API; 0 for none
  * @param valueBytes length of the value; {@link #UNKNOWN} when only reading it can tell
- * @param storedBytes what the key counts for the size of a page or of a range deletion, apart from its name
+ * @param storedBytes bytes that the key adds to the size of a page or of a range deletion, apart from its name
  */
 @SuppressWarnings("ArrayRecordComponent") // Short-lived, and never compared.
 public record StoredKey(
@@ -20,7 +20,7 @@ public record StoredKey(
 
     private static final byte[] NOTHING = {};
 
-    /** Reader of a value. Not during a scan. */
+    /** Lazy reader of a value. It must not be called during a scan. */
     @FunctionalInterface
     public interface Value {
         byte[] read() throws IOException;
@@ -31,7 +31,9 @@ public record StoredKey(
         }
     }
 
-    /** Whether {@code /v1/kv} could have written the value. Stores of 0.7.0 refuse a page with a larger one. */
+    /**
+     * Whether the value is within the size limit of {@code /v1/kv}. Stores of 0.7.0 refuse a page with a larger value.
+     */
     public boolean fitsList() {
         return (valueBytes == UNKNOWN ? storedBytes : valueBytes) <= Limits.VALUE_BYTES_MAX;
     }

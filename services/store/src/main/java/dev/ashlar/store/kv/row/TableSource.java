@@ -22,12 +22,15 @@ import dev.ashlar.mvcc.RowKeys;
 import dev.ashlar.mvcc.Table;
 import dev.ashlar.mvcc.Versions;
 
-/** The keys of the HTTP API in the key table or in another keyspace: its newest versions. */
+/** Reader of the newest version of each key, for the HTTP API. It reads the key table or another keyspace. */
 public final class TableSource implements KeySource {
-    /** The end of a key whose lease is being revoked. */
+    /** The expiry time reported for a key whose lease is being revoked. */
     public static final long ENDED_MS = 1;
 
-    /** A version was deleted after it was found. That happens only to readers without a view. */
+    /**
+     * Thrown when a version was deleted between its lookup and the read of its value. That happens only to readers
+     * without a view.
+     */
     public static final class MissingValueException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -38,7 +41,10 @@ public final class TableSource implements KeySource {
 
     private final Table table;
 
-    /** The ETag of a key that {@code /v1/kv} has not numbered; 0 outside the key table, where ETags are revisions of the keyspace. */
+    /**
+     * The ETag of a key whose version has no revision of the shard; 0 outside the key table, where ETags are revisions
+     * of the keyspace.
+     */
     private final long firstSequence;
 
     private final RowKeys rows;
@@ -68,7 +74,7 @@ public final class TableSource implements KeySource {
         return isHidden(version) ? Optional.empty() : Optional.of(stored(name, version));
     }
 
-    /** Whether {@link #get} gives this ETag to the key that has this newest version. */
+    /** Whether a key with this newest version is visible to {@link #get}, and has {@code revision} as its ETag. */
     public boolean isAt(KeyVersion newest, long revision) throws IOException {
         return meta(newest).revision() == revision && !isHidden(newest);
     }
@@ -99,8 +105,9 @@ public final class TableSource implements KeySource {
     }
 
     /**
-     * The revision of the table whose keys readers see; 0 during a restore, whose writes take no revisions. Readers see
-     * a large revocation as complete ({@link WithoutLease}), and no other change precedes its end.
+     * Returns the MVCC revision that readers see; 0 during a restore, whose writes take no revisions. While a large
+     * lease is being revoked, this is the revision that the revocation will have: readers see it as complete
+     * ({@link WithoutLease}), and no other change is applied until it ends.
      */
     public long revision() throws IOException {
         KeyspaceCounters counters = Keyspace.counters(table, rows.keyspace());
@@ -126,8 +133,9 @@ public final class TableSource implements KeySource {
     }
 
     /**
-     * The versions of a key that some of its changes replaced, by the ETags of those changes. A change has no entry if it created
-     * the key, or if a compaction has deleted the version. Reads the key's versions back to the oldest of the changes.
+     * Returns the previous version of a key for each of the given changes, which are identified by their ETags. The map
+     * omits a change that created the key, or whose previous version a compaction has deleted. Reads the key's versions
+     * back to the oldest of the changes.
      */
     public Map<Long, StoredKey> replacedBy(byte[] name, SortedSet<Long> changes) throws IOException {
         ByteString key = UnsafeByteOperations.unsafeWrap(name);
@@ -166,7 +174,7 @@ public final class TableSource implements KeySource {
         return changes;
     }
 
-    /** While a backup is being restored, {@code /v1/kv} sees only the keys that it has written. */
+    /** While a backup is being restored, {@code /v1/kv} sees only the keys that were written through {@code /v1/kv}. */
     private boolean isRestoring() throws IOException {
         return firstSequence != 0 && Keyspace.counters(table, rows.keyspace()).getRestoring();
     }
@@ -178,7 +186,7 @@ public final class TableSource implements KeySource {
         }
         Optional<byte[]> lease = table.get(rows.lease(key.lease()));
         if (lease.isEmpty()) {
-            return isRestoring() ? 0 : ENDED_MS; // The leases of a backup follow its keys.
+            return isRestoring() ? 0 : ENDED_MS; // A restore writes the leases after the keys.
         }
         return LeaseRow.parseFrom(lease.get()).getExpiresAtMs();
     }
@@ -197,7 +205,7 @@ public final class TableSource implements KeySource {
         });
     }
 
-    /** The key of a version, for a caller that has its value. */
+    /** Converts a version to a {@link StoredKey}, for a caller that already has the value. */
     public StoredKey stored(byte[] name, KeyVersion version, StoredKey.Value value) {
 
         return new StoredKey(

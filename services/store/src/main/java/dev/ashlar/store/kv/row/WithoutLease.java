@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Keys without those of a lease that is being revoked. A large revocation takes several log entries, and readers see all its
- * keys go with the first one.
+ * Filter that hides the keys of a lease that is being revoked. A large revocation takes several log entries, but
+ * readers see all of the lease's keys disappear with the first entry.
  */
 public record WithoutLease(KeySource keys, long lease) implements KeySource {
     @Override

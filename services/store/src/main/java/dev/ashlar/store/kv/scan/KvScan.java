@@ -13,9 +13,9 @@ import dev.ashlar.store.kv.row.NameRange;
 import dev.ashlar.store.kv.row.StoredKey;
 import dev.ashlar.store.kv.row.TableSource;
 
-/** Scan of the items of one page. It passes over keys that the HTTP API cannot name. */
+/** Scan that reads one page of a list from one shard. It skips keys that the HTTP API cannot name. */
 public final class KvScan {
-    /** Check that throws when the state is about to be closed or replaced, which waits for scans to end. */
+    /** Check that aborts the scan when the state is about to be closed or replaced. Both wait for running scans. */
     public interface Closing {
         void check() throws IOException;
     }
@@ -40,7 +40,7 @@ public final class KvScan {
     /**
      * Returns the page. A key under a lease expires when its lease does.
      *
-     * @param newest the keys of a view, since several threads may read their values
+     * @param newest the current keys. They must come from a view, since several threads may read their values
      * @param table the same keys with their older versions; empty before they have been migrated to data format 4
      */
     public ScanPage run(KeySource newest, Optional<TableSource> table) throws IOException {

@@ -13,8 +13,9 @@ import dev.ashlar.store.kv.row.ByteWriter;
 import dev.ashlar.store.kv.row.Keys;
 
 /**
- * Position of a scan: the next page begins after this key, in this direction. Clients see it as an opaque text. Version 1
- * has nothing else, and stays valid for ever. Version 2, which stores of 0.7.0 refuse, also pins a snapshot.
+ * Position of a scan: the next page begins after this key, in this direction. Clients see it as an opaque text. A
+ * cursor of version 1 has only the key and the direction, and never expires. Version 2, which stores of 0.7.0 refuse,
+ * also pins a snapshot.
  *
  * @param history identifies the cluster and the keyspace to which the revisions belong
  * @param revisions the revision of each shard's table at the first page; empty for version 1

@@ -14,7 +14,8 @@ import dev.ashlar.store.kv.row.Keys;
  * <ol>
  *   <li>Take the next item in the order of the scan from either page.
  *   <li>Stop when the page is full (items, bytes).
- *   <li>Stop at the end of a page that has more items behind it: the next item might be among those that were not read.
+ *   <li>Stop at the end of an input page whose shard has more items: the next item might be among those that were not
+ *       read.
  * </ol>
  *
  * <p>The next page begins after the last key of this one, so no key is returned twice or left out, whatever is written
@@ -23,7 +24,7 @@ import dev.ashlar.store.kv.row.Keys;
 public final class ScanMerge {
     private ScanMerge() {}
 
-    /** Merges two answers of different shards to {@code request}, in either order. */
+    /** Merges two responses of different shards to {@code request}, in either order. */
     public static ScanPage merge(ScanRequest request, ScanPage one, ScanPage other) {
         int sign = request.reverse() ? -1 : 1;
         List<Item> items = new ArrayList<>();

@@ -11,9 +11,9 @@ import dev.ashlar.store.kv.row.Item;
  * @param items in the order of the scan
  * @param more whether the page ended at its limit of items or bytes, so that further keys may follow its last one; such
  *     a page has at least one item
- * @param omits whether the scan has passed over keys of etcd's API that the page cannot have
- * @param revision the revision of the shard's table that was read; 0 if the request has none, if the table cannot be read
- *     at a revision, and after a merge
+ * @param omits whether the scan has skipped keys of etcd's API whose name or value the page cannot carry
+ * @param revision the revision of the shard's table that was read; 0 if the request has none, if the table cannot be
+ *     read at a revision, and after a merge
  */
 public record ScanPage(List<Item> items, boolean more, boolean omits, long revision) {
     /** Page without items, when no shard has any. */
@@ -35,7 +35,10 @@ public record ScanPage(List<Item> items, boolean more, boolean omits, long revis
         this(items, more, false);
     }
 
-    /** Returns the cursor for the next page of a scan that is no snapshot; empty when this page was the last. */
+    /**
+     * Returns the cursor for the next page of a scan that is not pinned to a snapshot; empty when this page was the
+     * last.
+     */
     public Optional<String> cursor(boolean reverse) {
         return more ? Optional.of(new ScanCursor(items.getLast().key(), reverse).encode()) : Optional.empty();
     }

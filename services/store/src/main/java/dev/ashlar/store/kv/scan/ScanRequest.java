@@ -18,7 +18,7 @@ import dev.ashlar.store.kv.row.Keys;
  * @param reverse whether the scan goes from the highest key down
  * @param keysOnly whether the values are left out
  * @param afterKey last key of the previous page: only keys after it, in the direction of the scan, are returned
- * @param isOfRestore whether the scan passes while a restore has closed the keys
+ * @param isOfRestore whether the scan belongs to a restore, and so is allowed while a restore has closed the keys
  * @param revision the revision of the shard's table to read, or {@link #NEWEST}. Empty asks for a page that stores of
  *     0.7.0 can exchange: the newest keys, without their revision, and without values above 1 MiB
  */
@@ -45,7 +45,7 @@ public record ScanRequest(
         bound("to", to);
     }
 
-    /** The scan of a client. */
+    /** Creates a client's request, without a revision. */
     public ScanRequest(
             String prefix,
             String from,
