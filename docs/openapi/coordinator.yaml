@@ -903,6 +903,18 @@ components:
         fault_tolerance:
           type: integer
           format: int32
+    KeyspaceLoad:
+      type: object
+      properties:
+        number:
+          type: integer
+          format: int32
+        requests_per_s:
+          type: number
+          format: double
+        refused_per_s:
+          type: number
+          format: double
     PhaseChange:
       type: object
       properties:
@@ -946,18 +958,6 @@ components:
           format: int32
         migration:
           type: string
-    KeyspaceLoad:
-      type: object
-      properties:
-        number:
-          type: integer
-          format: int32
-        requests_per_s:
-          type: number
-          format: double
-        refused_per_s:
-          type: number
-          format: double
     StoreLoad:
       type: object
       properties:

@@ -1658,6 +1658,11 @@ paths:
           \ begins after the key of the first row"
         schema:
           $ref: "#/components/schemas/Flag"
+      - name: ttls
+        in: query
+        description: Refuses the request unless the cluster restores the ttls of rows
+        schema:
+          $ref: "#/components/schemas/Flag"
       - name: number
         in: query
         description: The number of the keyspace; a keyspace with another number counts
@@ -1860,25 +1865,25 @@ paths:
         in: query
         name: quota_bytes
         schema:
-          minimum: 0
-          format: int64
           type: integer
+          format: int64
+          minimum: 0
       - description: "Limit for the requests per second at each store; 0 for the default,\
           \ as in a new keyspace"
         in: query
         name: requests_per_s
         schema:
+          type: integer
+          format: int32
           maximum: 9999999
           minimum: 0
-          format: int32
-          type: integer
       - description: "History to keep, such as 30m or 10000rev; 0 for all; none for\
           \ the stores' setting. A new keyspace has 1h"
         in: query
         name: retention
         schema:
-          pattern: "^(0|none|[1-9][0-9]{0,8}(s|m|h|rev))$"
           type: string
+          pattern: "^(0|none|[1-9][0-9]{0,8}(s|m|h|rev))$"
       - $ref: "#/components/parameters/keyspace"
       responses:
         "200":
@@ -2976,13 +2981,16 @@ components:
     replay:
       name: replay
       in: query
-      description: Asks only for the response that is stored for the Idempotency-Key. Never writes; 504 if there is none
+      description: Asks only for the response that is stored for the Idempotency-Key.
+        Never writes; 504 if there is none
       schema:
         $ref: "#/components/schemas/Flag"
     idempotencyKey:
       name: Idempotency-Key
       in: header
-      description: A retry with the same key within a minute is applied once and gets the original response. A batch takes it if it is JSON with up to 256 items that have no idempotency_key
+      description: A retry with the same key within a minute is applied once and gets
+        the original response. A batch takes it if it is JSON with up to 256 items
+        that have no idempotency_key
       schema:
         type: string
         minLength: 1
@@ -3405,7 +3413,8 @@ components:
       properties:
         replay:
           type: boolean
-          description: Asks only for the response that is stored for the Idempotency-Key. Never writes; 504 if there is none
+          description: Asks only for the response that is stored for the Idempotency-Key.
+            Never writes; 504 if there is none
         if:
           type: array
           maxItems: 128
@@ -3479,7 +3488,8 @@ components:
       properties:
         replay:
           type: boolean
-          description: Asks only for the response that is stored for the Idempotency-Key. Never writes; 504 if there is none
+          description: Asks only for the response that is stored for the Idempotency-Key.
+            Never writes; 504 if there is none
         items:
           type: array
           maxItems: 10000
@@ -3799,6 +3809,7 @@ components:
           description: "In a keyspace: the value of that key, unless the holder uses\
             \ the API of etcd"
     ClusterView:
+      type: object
       required:
       - cluster_id
       - source
@@ -3810,7 +3821,6 @@ components:
       - health
       - problems
       - auth
-      type: object
       properties:
         cluster_id:
           type: string
@@ -3854,6 +3864,7 @@ components:
         backup:
           $ref: "#/components/schemas/BackupStatus"
     ShardInfo:
+      type: object
       required:
       - shard
       - epoch
@@ -3862,7 +3873,6 @@ components:
       - leader_replica
       - term
       - revision
-      type: object
       properties:
         shard:
           type: integer
@@ -3889,11 +3899,11 @@ components:
         data:
           $ref: "#/components/schemas/ShardFormat"
     ReplicaInfo:
+      type: object
       required:
       - store
       - replica
       - kind
-      type: object
       properties:
         store:
           type: string
@@ -3903,6 +3913,7 @@ components:
         kind:
           type: string
     StoreInfo:
+      type: object
       required:
       - name
       - disk_id
@@ -3917,7 +3928,6 @@ components:
       - replicas
       - data_bytes
       - alarms
-      type: object
       properties:
         name:
           type: string
@@ -3967,11 +3977,11 @@ components:
         intent:
           type: string
     CoordinatorInfo:
+      type: object
       required:
       - name
       - http_address
       - leader
-      type: object
       properties:
         name:
           type: string
@@ -4051,6 +4061,7 @@ components:
         reason:
           type: string
     Keyspace:
+      type: object
       required:
       - name
       - revision
@@ -4058,7 +4069,6 @@ components:
       - quota_bytes
       - requests_per_s
       - full
-      type: object
       properties:
         name:
           type: string
@@ -4112,11 +4122,11 @@ components:
           description: The prefixes that the token may read; the empty one is for
             all keys
     KeyspaceLimits:
+      type: object
       required:
       - name
       - quota_bytes
       - requests_per_s
-      type: object
       properties:
         name:
           type: string
@@ -4146,6 +4156,18 @@ components:
         keys_closed:
           type: boolean
           description: Present while a restore or a migration has closed /v1/kv
+    KeyspaceLoad:
+      type: object
+      properties:
+        number:
+          type: integer
+          format: int32
+        requests_per_s:
+          type: number
+          format: double
+        refused_per_s:
+          type: number
+          format: double
     PhaseChange:
       type: object
       properties:
@@ -4189,18 +4211,6 @@ components:
           format: int32
         migration:
           type: string
-    KeyspaceLoad:
-      type: object
-      properties:
-        number:
-          type: integer
-          format: int32
-        requests_per_s:
-          type: number
-          format: double
-        refused_per_s:
-          type: number
-          format: double
     StoreLoad:
       type: object
       properties:
