@@ -119,7 +119,7 @@ class ArchiveTest {
     }
 
     private void runRecipe(ArchivedCluster archived, Instant before) throws IOException {
-        List<Ran> results = archived.runRecipe("## Undo one deletion", before);
+        List<Ran> results = archived.runRecipe("### With the command line", before);
 
         assertThat(results)
                 .as("diff finds differences, and import keeps a newer key: %s", results)

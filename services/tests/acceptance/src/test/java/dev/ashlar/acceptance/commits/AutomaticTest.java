@@ -2,6 +2,7 @@ package dev.ashlar.acceptance.commits;
 
 import java.nio.file.Path;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,6 +97,9 @@ class AutomaticTest {
         assertThat(user.render(user.overlay()).objects()).map(Rendering::id).doesNotContain("CronJob/backup");
 
         user.run("bin/rollout switch recovery");
+        // Without this annotation, the coordinators start no Job init beside the restore.
+        assertThat(((ObjectNode) nightly.at("/metadata/annotations")).remove("ashlar.dev/init"))
+                .isNotNull();
         assertThat((Object) user.render(user.overlay()).only("CronJob")).isEqualTo(nightly);
     }
 }
