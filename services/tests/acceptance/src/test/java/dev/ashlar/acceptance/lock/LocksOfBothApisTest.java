@@ -105,12 +105,13 @@ class LocksOfBothApisTest {
 
     @Test
     void inDefaultAnEtcdHolderIsFoundBehindMuchDataOfTheSameName() {
+        // Before the data, since etcd's lock waits for every older key below its name.
+        long lease = grant("default");
+        assertThat(lock("default", "crowded", lease).has("key")).isTrue();
         String data = IntStream.range(0, 1_100)
                 .mapToObj(i -> "{\"op\":\"put\",\"key\":\"crowded/#" + i + "\",\"text\":\"v\"}")
                 .collect(Collectors.joining(",", "{\"items\":[", "]}"));
         http().post("/v1/batch", data);
-        long lease = grant("default");
-        assertThat(lock("default", "crowded", lease).has("key")).isTrue();
 
         JsonNode refused = http().send("POST", "/v1/locks/crowded", ME).is(409).json();
 
