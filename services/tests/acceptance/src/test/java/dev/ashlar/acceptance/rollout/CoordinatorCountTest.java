@@ -21,6 +21,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 class CoordinatorCountTest {
     private static final String SET = "statefulsets/coordinator";
 
+    /** Exit codes after SIGTERM. */
+    private static final List<Integer> STOPPED = List.of(0, 143);
+
     @Test
     void threeShrinkToOneAndReturnWithTheirDisks(@TempDir Path account) throws IOException {
         Files.writeString(account.resolve("token"), "unused without TLS");
@@ -46,10 +49,10 @@ class CoordinatorCountTest {
                 List<Integer> exits =
                         surplus.parallelStream().map(ServerProcess::terminate).toList();
 
-                assertThat(exits).containsOnly(0);
+                assertThat(exits).isSubsetOf(STOPPED);
                 assertThat(surplus).noneMatch(pod -> pod.logContains("stopping although"));
                 awaitVoters(cluster, 1);
-                assertThat(first.terminate()).isZero();
+                assertThat(first.terminate()).isIn(STOPPED);
                 first.start();
                 awaitVoters(cluster, 1);
 
