@@ -120,6 +120,9 @@ public class CoordinatorNode {
     /** The last response to this process's request to stop; null until it is told to stop. */
     private volatile GateAnswer stopAnswer;
 
+    /** False while this process may have been removed before its start. One that is removed later is being stopped. */
+    private boolean hasKnownLeader;
+
     private FormationFile file;
     private volatile FormationFile.Content content;
     private Bootstrap.Decision lastDecision = new Bootstrap.Decision.Wait("");
@@ -258,7 +261,16 @@ public class CoordinatorNode {
                 DataDirectory.newestFormat(),
                 formation.map(Formation::joinedAs).orElse(0L),
                 report(),
-                withMarks ? marks.all() : List.of()));
+                withMarks ? marks.all() : List.of(),
+                committedVoters()));
+    }
+
+    private List<String> committedVoters() {
+        return running()
+                .map(runs -> runs.group().status())
+                .filter(status -> status.membersIndex() <= status.commitIndex())
+                .map(status -> status.voters().stream().map(Member::nodeId).toList())
+                .orElse(List.of());
     }
 
     /** Registers a store, with the newest mark of its disk that a majority knows. Fails with an {@code ApiException}. */
@@ -436,6 +448,14 @@ public class CoordinatorNode {
         } else {
             // Before the Raft port opens: it admits unknown names, also those of a copy of this cluster.
             lastAnswers = askPeers();
+            if (Rejoin.isRemoved(config.name(), content.formation().get(), lastAnswers)) {
+                LOG.warnf(
+                        "the group has removed this coordinator, so its data was moved to %s. The coordinator exits; its"
+                                + " next start joins the others as a new member",
+                        directory.setAside());
+                exit();
+                return;
+            }
         }
         if (content.formation().isPresent()) {
             try {
@@ -561,6 +581,7 @@ public class CoordinatorNode {
 
     private void checkForFaults() throws InterruptedException {
         running.group().checkDiskSpace();
+        hasKnownLeader |= running.group().leader().isPresent();
         String fault = running.group().fault();
         if (!fault.isEmpty()) {
             exit("the Raft engine failed: " + fault);
@@ -571,6 +592,9 @@ public class CoordinatorNode {
                         Math.max(config.expect(), members().size()),
                         askPeers())) {
             exit("a file of the state is damaged, and the other coordinators can rebuild it");
+        } else if (!hasKnownLeader
+                && Rejoin.isRemoved(config.name(), running.formation(), lastAnswers)) {
+            exit("the group has removed this coordinator. Start it again: it then joins as a new member");
         }
     }
 

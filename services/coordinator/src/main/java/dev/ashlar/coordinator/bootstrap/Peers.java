@@ -103,7 +103,8 @@ public final class Peers {
                     status.dataFormat(),
                     Math.max(0, status.replica()),
                     status.process(),
-                    status.marks()));
+                    status.marks(),
+ status.voters()));
         } catch (IOException | IllegalArgumentException stranger) {
             return Optional.empty();
         }

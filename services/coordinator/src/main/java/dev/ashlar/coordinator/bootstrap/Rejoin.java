@@ -7,7 +7,7 @@ import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.cluster.BootstrapStatus;
 import dev.ashlar.common.cluster.Phase;
 
-/** Decision of a coordinator whose state is damaged: whether it may give up its disk, and join again as a new member. */
+/** Decision of a damaged or removed coordinator: whether it may give up its disk, and join again as a new member. */
 public final class Rejoin {
     private Rejoin() {}
 
@@ -32,6 +32,19 @@ public final class Rejoin {
                     alarms.contains(Alarms.STATE_DAMAGED) && other.name().compareTo(name) < 0;
             return !exitsFirst && !alarms.contains(Alarms.DISK_FULL) && !alarms.contains(Alarms.DISK_SLOW);
         });
+    }
+
+    /**
+     * Whether this is a founding member that the group has removed, and whose name no other disk has taken. Raft never adds
+     * a founding member again, so any committed list of voters without it is proof, however old that list is.
+     */
+    public static boolean isRemoved(String name, Formation formation, List<Answer> answers) {
+        return formation.joinedAs() == 0 && answers.stream()
+                .flatMap(answer -> answer.status().stream())
+                .filter(other -> other.clusterId().equals(formation.clusterId()))
+                .map(BootstrapStatus::voters)
+                        .anyMatch(voters ->
+                                !voters.isEmpty() && voters.stream().noneMatch(id -> id.startsWith(name + ".")));
     }
 
     private static boolean hasMajority(

@@ -98,8 +98,8 @@ class GroupMembersTest {
         "2, a1 b1 c1,       '', a1 b2+ c1,       add b2",
         "2, c1 a1 b1,       '', a1~ b1 c1,       hand over to b1",
         "1, c1 a1 b1,       '', ? b1 c1,         ''",
-        // A removed member returns with its disk.
-        "3, a1 b1,          '', a1 b1 c1^,       add 3",
+        // A removed member returns with its disk. A founding one must first give it up (RejoinTest).
+        "3, a1 b1,          '', a1 b1 c1^,       ''",
         "3, a1 b1,          '', a1 b1 c1+,       add c1",
         "3, a1 b1,          '', a1 b1 c1<+,      ''",
         "3, a1 b1 c2,       '', a1 b1 c1^,       ''",
@@ -173,7 +173,7 @@ class GroupMembersTest {
                 word.endsWith("+") || word.endsWith("!") ? replica(word) : 0,
                 new ProcessReport(
                         "", 1, word.contains("<") ? "stopping" : "serving", "", "", alarms(word), List.of(), "", ""),
-                List.of());
+                List.of(), List.of());
     }
 
     private static List<String> alarms(String word) {

@@ -51,6 +51,25 @@ class RejoinTest {
         assertThat(Rejoin.mayExit("b", FORMATION, 3, answers)).isEqualTo(exits);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "a.1 b.2,     0, true,  true",
+        "a.1 b.2,     7, true,  false", // asks to join
+        "a.1 b.2,     0, false, false",
+        "a.1 b.2 c.3, 0, true,  false",
+        "a.1 b.2 c.9, 0, true,  false", // replaced by another disk
+        "'',          0, true,  false",
+    })
+    void aFoundingMemberIsRemovedIfCommittedVotersLackItsName(
+            String voters, long joinedAs, boolean isSameCluster, boolean isRemoved) {
+        BootstrapStatus other = new BootstrapStatus(
+                "a", "", "", "", isSameCluster ? FORMATION.clusterId() : "other", List.of(), 4, 0, null, List.of(),
+                voters.isEmpty() ? List.of() : List.of(voters.split(" ")));
+
+        assertThat(Rejoin.isRemoved("c", FORMATION.joinedAs(joinedAs), List.of(new Answer("a", Optional.of(other)))))
+                .isEqualTo(isRemoved);
+    }
+
     @Test
     void aGroupThatHasShrunkNeedsOnlyItsPresentMajority() {
         Formation ofFive = new Formation(FORMATION.clusterId(), List.of("a", "b", "c", "d", "e"));
@@ -63,6 +82,6 @@ class RejoinTest {
     private static Answer answer(String name, Phase phase, String cluster, String... alarms) {
         ProcessReport process = new ProcessReport("1", 1, phase.word(), "", "", List.of(alarms), List.of(), "", "");
         return new Answer(
-                name, Optional.of(new BootstrapStatus(name, "", "", "", cluster, List.of(), 4, 0, process, List.of())));
+                name, Optional.of(new BootstrapStatus(name, "", "", "", cluster, List.of(), 4, 0, process, List.of(), List.of())));
     }
 }

@@ -56,6 +56,18 @@ class CoordinatorCountTest {
                 first.start();
                 awaitVoters(cluster, 1);
 
+                // A founding member gives up its disk and exits, and Kubernetes restarts it.
+                scale(api, 3);
+                surplus.forEach(ServerProcess::start);
+                surplus.forEach(pod -> pod.awaitExit(120));
+                assertThat(surplus).allMatch(pod -> pod.logContains("the group has removed this coordinator"));
+                surplus.forEach(ServerProcess::start);
+                awaitVoters(cluster, 3);
+
+                // A member that has joined keeps its disk.
+                scale(api, 1);
+                assertThat(surplus.parallelStream().map(ServerProcess::terminate).toList()).isSubsetOf(STOPPED);
+                awaitVoters(cluster, 1);
                 scale(api, 3);
                 surplus.forEach(ServerProcess::start);
 
