@@ -592,8 +592,7 @@ public class CoordinatorNode {
                         Math.max(config.expect(), members().size()),
                         askPeers())) {
             exit("a file of the state is damaged, and the other coordinators can rebuild it");
-        } else if (!hasKnownLeader
-                && Rejoin.isRemoved(config.name(), running.formation(), lastAnswers)) {
+        } else if (!hasKnownLeader && Rejoin.isRemoved(config.name(), running.formation(), lastAnswers)) {
             exit("the group has removed this coordinator. Start it again: it then joins as a new member");
         }
     }

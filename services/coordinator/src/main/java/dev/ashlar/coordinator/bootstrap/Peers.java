@@ -104,7 +104,7 @@ public final class Peers {
                     Math.max(0, status.replica()),
                     status.process(),
                     status.marks(),
- status.voters()));
+                    status.voters()));
         } catch (IOException | IllegalArgumentException stranger) {
             return Optional.empty();
         }

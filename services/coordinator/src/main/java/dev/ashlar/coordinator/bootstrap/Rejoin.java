@@ -39,10 +39,11 @@ public final class Rejoin {
      * a founding member again, so any committed list of voters without it is proof, however old that list is.
      */
     public static boolean isRemoved(String name, Formation formation, List<Answer> answers) {
-        return formation.joinedAs() == 0 && answers.stream()
-                .flatMap(answer -> answer.status().stream())
-                .filter(other -> other.clusterId().equals(formation.clusterId()))
-                .map(BootstrapStatus::voters)
+        return formation.joinedAs() == 0
+                && answers.stream()
+                        .flatMap(answer -> answer.status().stream())
+                        .filter(other -> other.clusterId().equals(formation.clusterId()))
+                        .map(BootstrapStatus::voters)
                         .anyMatch(voters ->
                                 !voters.isEmpty() && voters.stream().noneMatch(id -> id.startsWith(name + ".")));
     }

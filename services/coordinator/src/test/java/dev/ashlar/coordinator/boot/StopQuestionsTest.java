@@ -36,6 +36,16 @@ class StopQuestionsTest {
         return new Answer(
                 id.name(),
                 Optional.of(new BootstrapStatus(
-                        id.name(), id.diskId(), "", "", "", List.of(), 4, 0, ProcessReport.UNKNOWN, List.of(), List.of())));
+                        id.name(),
+                        id.diskId(),
+                        "",
+                        "",
+                        "",
+                        List.of(),
+                        4,
+                        0,
+                        ProcessReport.UNKNOWN,
+                        List.of(),
+                        List.of())));
     }
 }

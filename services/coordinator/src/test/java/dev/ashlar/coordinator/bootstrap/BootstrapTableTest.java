@@ -169,8 +169,8 @@ class BootstrapTableTest {
                         .toList();
         StoreId id = parse(self);
         String clusterId = members.isEmpty() ? "" : Formation.of(members).clusterId();
-        return Optional.of(
-                new BootstrapStatus(id.name(), id.diskId(), "", "", clusterId, members, 0, 0, null, List.of(), List.of()));
+        return Optional.of(new BootstrapStatus(
+                id.name(), id.diskId(), "", "", clusterId, members, 0, 0, null, List.of(), List.of()));
     }
 
     private static StoreId parse(String word) {

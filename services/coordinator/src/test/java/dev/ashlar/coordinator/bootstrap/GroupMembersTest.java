@@ -173,7 +173,8 @@ class GroupMembersTest {
                 word.endsWith("+") || word.endsWith("!") ? replica(word) : 0,
                 new ProcessReport(
                         "", 1, word.contains("<") ? "stopping" : "serving", "", "", alarms(word), List.of(), "", ""),
-                List.of(), List.of());
+                List.of(),
+                List.of());
     }
 
     private static List<String> alarms(String word) {

@@ -63,7 +63,16 @@ class RejoinTest {
     void aFoundingMemberIsRemovedIfCommittedVotersLackItsName(
             String voters, long joinedAs, boolean isSameCluster, boolean isRemoved) {
         BootstrapStatus other = new BootstrapStatus(
-                "a", "", "", "", isSameCluster ? FORMATION.clusterId() : "other", List.of(), 4, 0, null, List.of(),
+                "a",
+                "",
+                "",
+                "",
+                isSameCluster ? FORMATION.clusterId() : "other",
+                List.of(),
+                4,
+                0,
+                null,
+                List.of(),
                 voters.isEmpty() ? List.of() : List.of(voters.split(" ")));
 
         assertThat(Rejoin.isRemoved("c", FORMATION.joinedAs(joinedAs), List.of(new Answer("a", Optional.of(other)))))
@@ -82,6 +91,8 @@ class RejoinTest {
     private static Answer answer(String name, Phase phase, String cluster, String... alarms) {
         ProcessReport process = new ProcessReport("1", 1, phase.word(), "", "", List.of(alarms), List.of(), "", "");
         return new Answer(
-                name, Optional.of(new BootstrapStatus(name, "", "", "", cluster, List.of(), 4, 0, process, List.of(), List.of())));
+                name,
+                Optional.of(new BootstrapStatus(
+                        name, "", "", "", cluster, List.of(), 4, 0, process, List.of(), List.of())));
     }
 }

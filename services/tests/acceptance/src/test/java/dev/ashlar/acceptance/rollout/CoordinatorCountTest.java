@@ -66,7 +66,10 @@ class CoordinatorCountTest {
 
                 // A member that has joined keeps its disk.
                 scale(api, 1);
-                assertThat(surplus.parallelStream().map(ServerProcess::terminate).toList()).isSubsetOf(STOPPED);
+                assertThat(surplus.parallelStream()
+                                .map(ServerProcess::terminate)
+                                .toList())
+                        .isSubsetOf(STOPPED);
                 awaitVoters(cluster, 1);
                 scale(api, 3);
                 surplus.forEach(ServerProcess::start);
