@@ -40,7 +40,7 @@ class ValueLimitTest {
         cluster = LocalCluster.start("value-limit", new ClusterSize(1, 1, 1), Settings.ETCD);
         ServerProcess unlimited = cluster.stores().getFirst();
         http = new Http(unlimited.ports().url(), "");
-        send("PUT", TEAM, "", 200);
+        send("PUT", TEAM + "?retention=none", "", 200); // The last release reads no backup with a retention.
         send("PUT", "/v1/kv/saved/timed?ttl=1h", LARGE, 201);
         send("PUT", TEAM + "/kv/saved/typed", LARGE, 201, "Content-Type", "text/plain");
         assertThat(AshlarCli.run(http.url(), "backup", directory.resolve("backup"))
