@@ -1,3 +1,4 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run
 # Helm: HELM, or one on the PATH; a test cluster gets it from its Go module by the Go command.
 
 helm_up() {
