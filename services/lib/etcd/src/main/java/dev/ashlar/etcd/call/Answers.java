@@ -8,14 +8,18 @@ import java.util.List;
 
 import com.google.protobuf.ByteOutput;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
 
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
 import dev.ashlar.mvcc.Applied;
+import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.ListEncoder;
 
 /** Encoding of responses. */
@@ -45,6 +49,19 @@ public final class Answers {
                 : encode(header, RangeResponse.getDefaultInstance())
                         .concat(result.encodedKvs())
                         .concat(result.answer().toByteString());
+    }
+
+    /** The revision in the header of a response that {@link #encode} has made; 0 if no header comes first. */
+    public static long revisionOf(ByteString encoded) {
+        try {
+            CodedInputStream in = encoded.newCodedInput();
+            return WireFormat.getTagFieldNumber(in.readTag()) == HEADER_FIELD
+                    ? in.readMessage(ResponseHeader.parser(), ExtensionRegistryLite.getEmptyRegistry())
+                            .getRevision()
+                    : 0;
+        } catch (IOException broken) {
+            throw EtcdError.UNREADABLE.exception();
+        }
     }
 
     private static ByteString whole(ResponseHeader header, Message answer) throws IOException {

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import com.google.protobuf.ByteString;
@@ -23,6 +24,7 @@ import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
+import dev.ashlar.etcd.call.RequestMapper;
 import dev.ashlar.etcd.feed.ChangePages;
 import dev.ashlar.etcd.proto.AuthenticateRequest;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
@@ -85,6 +87,7 @@ public final class EtcdBackend implements Backend {
     private final ChangeFeed feed;
     private final ChangePages pages;
     private final SharedRequest<Long> watchStart = new SharedRequest<>(this::confirmWatchStart, WATCH_BATCH_MS);
+    private final MonotonicReads reads;
     private final Snapshots snapshots;
     private final ThisStore store;
     private final Permissions permissions;
@@ -113,6 +116,7 @@ public final class EtcdBackend implements Backend {
         this.feed = feed;
         this.pages = new ChangePages(
                 load, query -> feed.read(number, query), this::revision, task -> local.listen(number, task));
+        this.reads = new MonotonicReads(revision -> local.reached(number, revision));
         this.snapshots = snapshots;
         this.store = store;
         this.permissions = permissions;
@@ -126,9 +130,15 @@ public final class EtcdBackend implements Backend {
 
     @Override
     public Future<ByteString> ask(Method method, Message request, Caller caller) {
-        Future<ByteString> response = send(method, request, caller);
+        Future<ByteString> response = inOrder(request, () -> send(method, request, caller));
         caller.listener().asked(request, response);
         return response;
+    }
+
+    private Future<ByteString> inOrder(Message request, Supplier<Future<ByteString>> call) {
+        return RequestMapper.isSerializable(request)
+                ? reads.read(call)
+                : call.get().onSuccess(reads::responded);
     }
 
     private Future<ByteString> send(Method method, Message request, Caller caller) {
@@ -188,7 +198,7 @@ public final class EtcdBackend implements Backend {
 
     @Override
     public Future<ByteString> part(RangeRequest request, Caller caller) {
-        return askAs(caller, asker -> leader.part(number, request, asker));
+        return inOrder(request, () -> askAs(caller, asker -> leader.part(number, request, asker)));
     }
 
     /** Whether the caller's certificate stands for one of etcd's users. A login by password takes precedence. */

@@ -7,7 +7,7 @@ import io.vertx.core.Future;
 
 /**
  * The wait before a serializable read, which needs no majority. A follower still catches up when it can, which takes a
- * moment at most, so that a client usually reads its own writes as it does in etcd.
+ * moment at most, so that a client usually reads the writes that it made at other stores, as it does in etcd.
  */
 final class SerializableRead {
     private SerializableRead() {}

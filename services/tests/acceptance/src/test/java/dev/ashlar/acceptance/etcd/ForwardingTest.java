@@ -209,6 +209,35 @@ class ForwardingTest {
         }
     }
 
+    /** A new leader, and a follower between two leaders, may not have applied the write that it has just relayed. */
+    @Test
+    void aSerializableReadHasTheWritesOfItsStoreWhileTheLeadershipMoves() {
+        List<ServerProcess> voters = List.of(follower(), leader());
+        CompletableFuture<Void> moves = CompletableFuture.runAsync(
+                () -> IntStream.range(0, 4).forEach(move -> etcd.lead(voters.get(move % 2))));
+
+        List<Long> behind = cluster.stores().stream()
+                .map(store ->
+                        CompletableFuture.supplyAsync(() -> readsBehind(store, moves), Thread::startVirtualThread))
+                .toList()
+                .stream()
+                .map(CompletableFuture::join)
+                .toList();
+
+        moves.join();
+        assertThat(behind).containsOnly(0L);
+    }
+
+    private long readsBehind(ServerProcess store, CompletableFuture<Void> until) {
+        long behind = 0;
+        do {
+            long written = etcd.put(store, "own/" + store.name(), "");
+            JsonNode read = etcd.call(store, "kv/range", "{\"key\":\"YQ==\",\"serializable\":true}");
+            behind += read.at("/header/revision").asLong() < written ? 1 : 0;
+        } while (!until.isDone());
+        return behind;
+    }
+
     /** A follower learns of a commit a few milliseconds after the leader has responded, so each round is a race. */
     @Test
     void aFollowerEnforcesAChangeOfRightsThatItHasAcknowledged() {
