@@ -24,7 +24,10 @@ from direct import DirectAshlar
 from measure import Generator, Result, Servers, ratio
 from report import number
 
-PUBLISHED = "put,list:16,update:64,objects:16,get:64,connect:16,watch:100,http-put:64,http-get:64,proxied-get:64"
+PUBLISHED = (
+    "put,list:16,update:64,objects:16,get:64,connect:16,watch:100,watched-put:1,count:1,last:1,"
+    "http-put:64,http-get:64,proxied-get:64"
+)
 WORKLOADS = [*re.findall("[a-z-]+", PUBLISHED), "mixed", "txn", "lock", "http-mixed", "http-txn", "http-lock"]
 # The name, the value, its decimal places, and whether more is better.
 FIGURES: list[tuple[str, Callable[[Result], float], int, bool]] = [

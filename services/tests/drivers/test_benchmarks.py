@@ -155,7 +155,8 @@ class RealEtcdTest(InFolder):
         count = self.etcd.call(0, "kv/range", key="AA==", range_end="AA==", count_only=True)["count"]
         generator.fill(self.etcd, "fill-txn")
         paced = generator.run(self.etcd, "churn", 4, 0, 3, rate=10)
-        others = [generator.run(self.etcd, name, 4, 0, 2) for name in ("watch", "mixed", "http-txn", "lock")]
+        kinds = "watch", "watched-put", "count", "last", "mixed", "http-txn", "lock"
+        others = [generator.run(self.etcd, name, 4, 0, 2) for name in kinds]
 
         self.assertEqual((count, paced.operations), ("1234", 30))
         for each in paced, *others:

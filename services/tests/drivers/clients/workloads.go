@@ -22,6 +22,7 @@ const (
 	objectBytes          = 2048
 	objects              = 5000
 	watchWriters         = 8
+	idleWatches          = 3000
 	mixedReadPercent     = 95
 	// The number of keys in a transaction of the workload txn.
 	group = 3
@@ -60,6 +61,9 @@ func newWorkload(name string, servers []string) *workload {
 	}
 	if name == "objects" {
 		fillObjects(connections[0])
+	}
+	if name == "watched-put" {
+		watchOtherKeys(connections)
 	}
 	workers := *clients
 	if name == "watch" {
@@ -108,6 +112,17 @@ func (load *workload) watch(client *clientv3.Client) {
 	}
 }
 
+// watchOtherKeys opens watches that no write concerns, each in a stream of its own, as that many clients would.
+func watchOtherKeys(connections []*clientv3.Client) {
+	for i := range idleWatches {
+		watcher := clientv3.NewWatcher(connections[i%len(connections)])
+		responses := watcher.Watch(context.Background(), "idle/"+keyName(i), clientv3.WithCreatedNotify())
+		if created := <-responses; !created.Created {
+			log.Fatalf("watch %d did not open: %v", i, created.Err())
+		}
+	}
+}
+
 func etcdRequest(name string, client *clientv3.Client, worker int) request {
 	ctx, value := context.Background(), randomText(*valueBytes)
 	put := func(key string) error {
@@ -126,8 +141,15 @@ func etcdRequest(name string, client *clientv3.Client, worker int) request {
 		return func(first int) error { return putBatch(client, first) }
 	case "churn":
 		return func(key int) error { return readAndUpdate(client, keyName(key)) }
-	case "put":
+	case "put", "watched-put":
 		return func(key int) error { return put(keyName(key)) }
+	case "count", "last":
+		wanted, options := 0, []clientv3.OpOption{clientv3.WithPrefix(), clientv3.WithCountOnly()}
+		if name == "last" {
+			wanted, options = 1, clientv3.WithLastKey()
+		}
+		// The put keeps a server from repeating its last response.
+		return func(key int) error { return errors.Join(put(keyName(key)), get(wanted, "bench/", options...)) }
 	case "watch":
 		return func(key int) error { return put("watch/" + keyName(key)) }
 	case "get":
