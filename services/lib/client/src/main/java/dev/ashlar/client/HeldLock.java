@@ -1,7 +1,6 @@
 package dev.ashlar.client;
 
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 
 import dev.ashlar.client.error.AshlarException;
@@ -15,22 +14,21 @@ import dev.ashlar.client.error.AshlarException;
  */
 public final class HeldLock implements AutoCloseable {
     private final Fence fence;
-    private final Map<String, String> fencing;
+    private final Optional<String> lease;
     private final String owner;
     private final Optional<String> key;
     private final Optional<String> keyText;
     private final Hold hold;
 
-    /** @param fencing the headers of a fenced request */
     HeldLock(
             Fence fence,
-            Map<String, String> fencing,
+            Optional<String> lease,
             String owner,
             Optional<String> key,
             Optional<String> keyText,
             Hold hold) {
         this.fence = fence;
-        this.fencing = fencing;
+        this.lease = lease;
         this.owner = owner;
         this.key = key;
         this.keyText = keyText;
@@ -55,6 +53,16 @@ public final class HeldLock implements AutoCloseable {
     /** Returns the name and the fencing token, with which another process can fence its writes. */
     public Fence fence() {
         return fence;
+    }
+
+    /**
+     * Returns the ID of the lock's lease in a keyspace, for {@link WriteOptions#holding(Fence, String)}.
+     *
+     * @return the ID, or empty for a lock of {@code /v1/locks}
+     * @since 0.8.0
+     */
+    public Optional<String> lease() {
+        return lease;
     }
 
     /**
@@ -149,9 +157,5 @@ public final class HeldLock implements AutoCloseable {
 
     Hold hold() {
         return hold;
-    }
-
-    Map<String, String> fencing() {
-        return fencing;
     }
 }

@@ -98,11 +98,12 @@ final class Locks {
         JsonValue held = JsonValue.of(response);
         Map<String, String> fencing = new HashMap<>(Map.of(WriteOptions.FENCING, fence.header()));
         // A keyspace that was created again repeats its tokens, but not its leases.
-        text(held, "lease").ifPresent(lease -> fencing.put(Leases.HEADER, lease));
+        Optional<String> lease = text(held, "lease");
+        lease.ifPresent(id -> fencing.put(Leases.HEADER, id));
         Duration granted =
                 Duration.ofMillis(Math.max(ttl.toMillis(), held.path("ttl_ms").asLong()));
         Hold hold = new Held(requests, fence, fencing, granted, sentNanos.get());
-        return Optional.of(new HeldLock(fence, fencing, owner, text(held, "key"), text(held, "text"), hold));
+        return Optional.of(new HeldLock(fence, lease, owner, text(held, "key"), text(held, "text"), hold));
     }
 
     private static Optional<String> text(JsonValue object, String field) {

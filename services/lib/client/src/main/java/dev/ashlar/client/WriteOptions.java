@@ -80,7 +80,7 @@ public final class WriteOptions {
      * <p>In {@code /v1/kv} of a cluster with several shards, the lock and the keys need the same {@code {tag}}.
      */
     public WriteOptions holding(HeldLock lock) {
-        return fenced(lock.fencing());
+        return lock.lease().map(id -> holding(lock.fence(), id)).orElseGet(() -> holding(lock.fence()));
     }
 
     /**
@@ -90,6 +90,16 @@ public final class WriteOptions {
      */
     public WriteOptions holding(Fence fence) {
         return fenced(Map.of(FENCING, fence.header()));
+    }
+
+    /**
+     * As {@link #holding(Fence)} in a keyspace, but also compares the {@linkplain HeldLock#lease lease of the lock},
+     * which no other hold has.
+     *
+     * @since 0.8.0
+     */
+    public WriteOptions holding(Fence fence, String lockLease) {
+        return fenced(Map.of(FENCING, fence.header(), Leases.HEADER, Leases.canonical(lockLease)));
     }
 
     private WriteOptions fenced(Map<String, String> fencing) {

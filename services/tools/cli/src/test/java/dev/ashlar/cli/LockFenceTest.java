@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The writing commands in the environment that {@code ashlar lock} gives to its command. */
 class LockFenceTest {
     private static final String FENCE = "UTF-8''j%C3%B6b=7";
+    private static final String LEASE = "694d77aa9e38260f";
 
     private final FakeStore store = new FakeStore().refuses(412, "fenced", "the lock is lost");
 
@@ -49,6 +50,7 @@ class LockFenceTest {
         assertThat(fenced.exit()).as(fenced.err()).isEqualTo(3);
         assertThat(store.asked.getFirst().uri()).startsWith("/v1/keyspaces/team/");
         assertThat(store.asked.getFirst().header("Ashlar-fencing")).isEqualTo(FENCE);
+        assertThat(store.asked.getFirst().header("Ashlar-lease")).isEqualTo(LEASE);
     }
 
     @ParameterizedTest
@@ -107,7 +109,9 @@ class LockFenceTest {
                         "ASHLAR_FENCING",
                         FENCE,
                         "ASHLAR_LOCK_KEYSPACE",
-                        keyspace),
+                        keyspace,
+                        "ASHLAR_LOCK_LEASE",
+                        keyspace.isEmpty() ? "" : LEASE),
                 "{\"key\":\"a\",\"text\":\"1\"}",
                 command.split(" "));
     }

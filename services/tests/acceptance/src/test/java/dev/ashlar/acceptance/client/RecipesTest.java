@@ -252,6 +252,7 @@ class RecipesTest {
         ashlar(3, "lock cli --owner bob --release");
         ashlar(0, "lock cli --owner alice --release");
         assertThat(ashlar(0, "lock cli -- printenv ASHLAR_IF_REVISION")).matches("cli\\.lock=\\d+\\s*");
+        assertThat(ashlar(0, "lock cli -- printenv ASHLAR_LOCK_LEASE")).matches("[0-9a-f]{16}\\s*");
         assertThat(ashlar(0, "lock cli -- printenv ASHLAR_IF_VALUE"))
                 .startsWith("cli.lock={")
                 .contains("\"id\"");

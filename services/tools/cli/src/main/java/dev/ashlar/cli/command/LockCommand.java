@@ -52,7 +52,7 @@ public final class LockCommand implements Command {
                 .description(
                         "With a COMMAND the lock is renewed while the command runs, and released when it exits; the exit code is"
                                 + " the command's, or 3 in place of 0 if the command was ended for a lost lock.",
-                        "The command's `ashlar put`, `del`, `edit`, `txn` and `import` are refused once the lock is lost, unless they have --no-fence. With several shards, the lock and the keys need the same {tag}. Other programs send ASHLAR_FENCING as the header Ashlar-Fencing.",
+                        "The command's `ashlar put`, `del`, `edit`, `txn` and `import` are refused once the lock is lost, unless they have --no-fence. With several shards, the lock and the keys need the same {tag}. Other programs send ASHLAR_FENCING as the header Ashlar-Fencing, and in a keyspace ASHLAR_LOCK_LEASE as Ashlar-Lease.",
                         "In a keyspace, waiters are served in order, also those of `etcdctl lock`, and a renewal never shortens the TTL.",
                         "If the lock is lost or cannot be renewed for two thirds of its TTL, or if ashlar itself is terminated, the command and its child processes get SIGTERM, and SIGKILL a sixth of the TTL later.")
                 .argument("NAME", "The lock: 1 to 1024 bytes of UTF-8, or to 1007 in a keyspace.")

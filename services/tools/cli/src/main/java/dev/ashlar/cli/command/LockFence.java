@@ -25,12 +25,17 @@ final class LockFence {
     private static final String FENCING = "ASHLAR_FENCING";
     private static final String KEYSPACE = "ASHLAR_LOCK_KEYSPACE";
 
+    /** A keyspace that is created again repeats its tokens, but not its leases. */
+    private static final String LEASE = "ASHLAR_LOCK_LEASE";
+
     private LockFence() {}
 
     /** Adds a lock, which was acquired in {@code keyspace}, to the environment of a command. */
     static void pass(HeldLock lock, String keyspace, Map<String, String> environment) {
         environment.put(FENCING, lock.fence().header());
         environment.remove(KEYSPACE);
+        environment.remove(LEASE);
+        lock.lease().ifPresent(lease -> environment.put(LEASE, lease));
         lock.key().ifPresent(key -> {
             environment.put(KEYSPACE, keyspace);
             environment.put("ASHLAR_IF_REVISION", key + "=" + lock.fencingToken());
@@ -39,7 +44,7 @@ final class LockFence {
     }
 
     /** Returns the fence for a command's writes, if it has one. Throws if the lock is in another keyspace. */
-    static Optional<Fence> of(Session session, Given given) {
+    private static Optional<Fence> of(Session session, Given given) {
         String header = session.terminal().variable(FENCING, "");
         if (header.isEmpty() || given.has(OPTION)) {
             return Optional.empty();
@@ -61,7 +66,10 @@ final class LockFence {
 
     /** Adds the fence to the options of a put or a deletion. */
     static WriteOptions fenced(Session session, Given given, WriteOptions options) {
-        return of(session, given).map(options::holding).orElse(options);
+        String lease = session.terminal().variable(LEASE, "");
+        return of(session, given)
+                .map(fence -> lease.isEmpty() ? options.holding(fence) : options.holding(fence, lease))
+                .orElse(options);
     }
 
     /** Returns a client that sends the fence with every call. */
@@ -69,6 +77,9 @@ final class LockFence {
         Optional<Fence> fence = of(session, given);
         ApiClient stores = session.stores();
         fence.ifPresent(held -> stores.addHeader("Ashlar-Fencing", held.header()));
+        fence.map(_ -> session.terminal().variable(LEASE, ""))
+                .filter(lease -> !lease.isEmpty())
+                .ifPresent(lease -> stores.addHeader("Ashlar-Lease", lease));
         return stores;
     }
 

@@ -19,8 +19,8 @@ import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.Session;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.ValuePreview;
-import dev.ashlar.client.Fence;
 import dev.ashlar.client.http.Answer;
+import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.Limits;
@@ -93,11 +93,11 @@ public final class TxnCommand implements Command {
         headers.put("Content-Type", "application/json");
         Arguments.exclude(given, "--fence", LockFence.OPTION);
         boolean mayWrite = source != null || !puts.isEmpty() || !deletes.isEmpty();
-        Optional<Fence> lock = fence == null && mayWrite ? LockFence.of(session, given) : Optional.empty();
-        lock.map(Fence::header)
-                .or(() -> Optional.ofNullable(fence))
-                .ifPresent(header -> headers.put("Ashlar-Fencing", header));
-        Answer response = root.stores().ask(new Call("POST", "/v1/txn", headers, Optional.of(body())));
+        ApiClient stores = fence == null && mayWrite ? LockFence.stores(session, given) : root.stores();
+        if (fence != null) {
+            headers.put("Ashlar-Fencing", fence);
+        }
+        Answer response = stores.ask(new Call("POST", "/v1/txn", headers, Optional.of(body())));
         JsonValue done = JsonValue.of(response);
         boolean succeeded = done.path("succeeded").asBoolean();
         if (root.output() == OutputFormat.json) {
