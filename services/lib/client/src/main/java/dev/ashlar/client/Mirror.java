@@ -12,6 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
+import dev.ashlar.client.http.LockKeys;
+
 /**
  * Merges a list with the changes of a watch that was opened before it, so that no view has half a transaction.
  *
@@ -114,7 +116,7 @@ final class Mirror {
 
     private void put(Entry entry) {
         entries.put(entry.key(), entry);
-        if (LockKeys.isOfLock(entry)) {
+        if (LockKeys.isOfLock(entry.key(), entry.value())) {
             ofLocks.add(entry.key());
         }
     }

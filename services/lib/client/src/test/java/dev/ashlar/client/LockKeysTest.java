@@ -7,6 +7,8 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import dev.ashlar.client.http.LockKeys;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 class LockKeysTest {
@@ -23,7 +25,7 @@ class LockKeysTest {
     void onlyTheKeysThatTheStoresWriteBelongToALock(String key, String value, boolean isOfLock) {
         Entry entry = new Entry(key, value.getBytes(StandardCharsets.UTF_8), 1, "");
 
-        assertThat(LockKeys.isOfLock(entry)).isEqualTo(isOfLock);
+        assertThat(LockKeys.isOfLock(key, entry.value())).isEqualTo(isOfLock);
         assertThat(new Mirror(List.of(entry), List.of(entry), _ -> Optional.empty())
                         .nextView()
                         .orElseThrow())

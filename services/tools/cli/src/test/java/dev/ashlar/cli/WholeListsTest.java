@@ -1,7 +1,9 @@
 package dev.ashlar.cli;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.AfterEach;
@@ -90,6 +92,29 @@ class WholeListsTest {
 
         assertThat(ran.err()).contains("did not respond like an Ashlar server");
         assertThat(ran.out()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            export app/                                 | exported 1 key; left out 2 keys of locks
+            diff - app/ --prefix app/ --format env      | ''
+            import - --prune --prefix app/ --format env | imported 0 keys, deleted 0, unchanged 1
+            """)
+    void theKeysOfALockAreNoData(String line, String summary) {
+        String holder = leased("app/deploy.lock", "{\"owner\":\"alice\",\"id\":\"" + UUID.randomUUID() + "\"}");
+        String place = leased("app/deploy/5d99e135664f96d5", "alice");
+        store.answers(200, "{\"items\":[" + A + "," + holder + "," + place + "],\"cursor\":null}");
+
+        Ran ran = ashlar("a=1", line);
+
+        assertThat(ran.exit()).as(ran.err()).isZero();
+        assertThat(ran.out() + ran.err()).contains(summary).doesNotContain("deploy");
+        assertThat(store.asked).hasSize(1);
+    }
+
+    private static String leased(String key, String text) {
+        String value = Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+        return "{\"key\":\"" + key + "\",\"value\":\"" + value + "\",\"revision\":2,\"lease_expires_in_ms\":9000}";
     }
 
     @Test

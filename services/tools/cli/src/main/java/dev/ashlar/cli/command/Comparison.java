@@ -10,6 +10,7 @@ import java.util.Map;
 import dev.ashlar.cli.bulk.BulkItem;
 import dev.ashlar.cli.output.ValuePreview;
 import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.LockKeys;
 
 /**
  * Compares the keys of an import with the cluster, for {@code diff}, {@code import --dry-run} and {@code import
@@ -77,8 +78,8 @@ final class Comparison {
      * Reads the cluster's keys, compares them with the import file, and reports each result to the listener. May be
      * called only once.
      *
-     * @param scope a prefix under which keys that exist only in the cluster are reported too; null to compare only the
-     *     file's keys
+     * @param scope a prefix under which keys that exist only in the cluster are reported too, except those of locks;
+     *     null to compare only the file's keys
      */
     void run(ApiClient stores, String scope, KeyPages.Allowed allowed, Listener listener) throws InterruptedException {
         if (scope == null && wanted.isEmpty()) {
@@ -94,7 +95,7 @@ final class Comparison {
             for (KeyPage.Key item : keys) {
                 String key = item.name();
                 boolean named = wanted.containsKey(key);
-                if (named || scope != null) {
+                if (named || (scope != null && !(item.isLeased() && LockKeys.isOfLock(key, item.value())))) {
                     Value input = wanted.remove(key);
                     Value cluster = summary(item.value(), item.contentType(), item.expires());
                     listener.accept(named ? change(cluster, input) : Change.ONLY_IN_CLUSTER, key, cluster, input);

@@ -24,6 +24,7 @@ import dev.ashlar.cli.output.Counted;
 import dev.ashlar.cli.output.OutputLines;
 import dev.ashlar.cli.output.ValuePreview;
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.client.http.LockKeys;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
@@ -32,13 +33,15 @@ import dev.ashlar.common.syntax.Syntax;
 public final class ExportCommand implements Command {
     private OutputLines out;
     private long count;
+    private long keysOfLocks;
 
     @Override
     public Syntax syntax() {
         return new Syntax("export", "Write keys as readable text, one line of JSON each.")
                 .description(
                         "Text values are written as text, others in base64. A key with a TTL or an etcd lease has its"
-                                + " remaining time as a TTL, which starts again at the import. The keys are one snapshot."
+                                + " remaining time as a TTL, which starts again at the import. Locks are left out."
+                                + " The keys are one snapshot."
                                 + " A first and a last line let `ashlar import` refuse an export that was cut. For a"
                                 + " complete copy with a checksum, use `ashlar backup`.")
                 .optional("PREFIX", "Only keys that start with it.")
@@ -106,7 +109,7 @@ public final class ExportCommand implements Command {
             err.println(
                     "warning: the export may have half a transaction: it is a snapshot only after `ashlar finalize`");
         }
-        err.println("exported " + Counted.of(count, "key")
+        err.println(summary()
                 + (largeValues == 0 ? "" : "; left out " + Counted.of(largeValues, "value") + " above 1 MiB")
                 + (pages.hasOmitted() ? "; keys of etcd's API that a list cannot return were left out" : ""));
         return ExitCode.OK.number();
@@ -155,7 +158,7 @@ public final class ExportCommand implements Command {
             if (!isMissing) {
                 end();
             }
-            err.println("exported " + Counted.of(count, "key") + (leftOut == 0 ? "" : "; left out " + omission));
+            err.println(summary() + (leftOut == 0 ? "" : "; left out " + omission));
             return (isMissing ? ExitCode.NO : ExitCode.OK).number();
         } catch (IOException failed) {
             throw new CliException(
@@ -163,7 +166,17 @@ public final class ExportCommand implements Command {
         }
     }
 
+    private String summary() {
+        return "exported " + Counted.of(count, "key")
+                + (keysOfLocks == 0 ? "" : "; left out " + Counted.of(keysOfLocks, "key") + " of locks");
+    }
+
     private void print(String key, byte[] value, String contentType, long ttlMs) {
+        // Imported, such a key would block its lock until the TTL ends, or take it from its holder.
+        if (ttlMs != 0 && LockKeys.isOfLock(key, value)) {
+            keysOfLocks++;
+            return;
+        }
         if (count++ == 0) {
             out.add(ExportFrame.FIRST_LINE);
         }

@@ -1,31 +1,30 @@
-package dev.ashlar.client;
+package dev.ashlar.client.http;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.regex.Pattern;
-
-import dev.ashlar.client.http.Utf8;
 
 /**
  * Recognizes the keys in which the stores keep the locks of a keyspace: {@code NAME.lock} for the holder, and
  * {@code NAME/HEX} for each place in the queue. Events do not show leases, so the name and the value decide.
  */
-final class LockKeys {
+public final class LockKeys {
     private static final Pattern HOLDER =
             Pattern.compile("\\{\"owner\":\".*\",\"id\":\"[0-9a-f-]{36}\"}", Pattern.DOTALL);
     private static final Pattern HEX = Pattern.compile("[0-9a-f]{1,16}");
 
     private LockKeys() {}
 
-    static boolean isOfLock(Entry entry) {
-        String key = entry.key();
+    /** Whether a key with this value belongs to a lock. */
+    public static boolean isOfLock(String key, byte[] value) {
         if (key.endsWith(".lock")) {
-            return HOLDER.matcher(entry.text()).matches();
+            return HOLDER.matcher(new String(value, StandardCharsets.UTF_8)).matches();
         }
         int slash = key.lastIndexOf('/');
         String last = key.substring(slash + 1);
-        return slash > 0 && HEX.matcher(last).matches() && last.equals(place(key.substring(0, slash), entry.value()));
+        return slash > 0 && HEX.matcher(last).matches() && last.equals(place(key.substring(0, slash), value));
     }
 
     /** The stores derive a place in the queue from the lock's name and the owner, which is the key's value. */
