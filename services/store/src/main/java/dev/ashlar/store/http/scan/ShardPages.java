@@ -202,7 +202,7 @@ public class ShardPages {
                                         item.contentType(),
                                         item.revision(),
                                         item.createRevision(),
-                                        item.expiresAtMs() + aheadMs,
+                                        Math.max(1, item.expiresAtMs() + aheadMs), // 0 means no expiry.
                                         item.isLeased()))
                         .toList(),
                 page.more(),

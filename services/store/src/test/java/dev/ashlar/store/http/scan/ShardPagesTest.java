@@ -11,6 +11,7 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.kv.command.KvFrames;
 import dev.ashlar.store.kv.row.Item;
+import dev.ashlar.store.kv.row.TableSource;
 import dev.ashlar.store.kv.scan.ScanPage;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,6 +30,16 @@ class ShardPagesTest {
                 .isBetween(beforeMs + 3_000, System.currentTimeMillis() + 3_000);
         assertThat(page.items().getLast().expiresAtMs()).isZero();
         assertThat(page.more()).isTrue();
+    }
+
+    /** A snapshot has such keys, and an export would make them permanent. */
+    @Test
+    void aKeyWhoseLeaseHasEndedExpiresAlsoWhenTheShardsTimeIsAhead() {
+        ScanPage ended = new ScanPage(List.of(item("a", TableSource.ENDED_MS)), false);
+
+        ScanPage page = ShardPages.byWallClock(ended, System.currentTimeMillis() + 1);
+
+        assertThat(page.items().getFirst().expiresAtMs()).isPositive();
     }
 
     @Test
