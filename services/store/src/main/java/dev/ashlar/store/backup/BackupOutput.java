@@ -9,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -37,8 +38,17 @@ final class BackupOutput {
         void write(BackupOutput backup) throws IOException;
     }
 
-    /** @param isCheckpoint whether the file is a checkpoint, which excludes nothing */
-    record Form(ExcludedKeyspaces excluded, boolean isCheckpoint) {}
+    /**
+     * @param isCheckpoint whether the file is a checkpoint, which excludes nothing
+     * @param keepsDeleted whether to skip the {@link CleanCheckpoint}, whose time and space would delay a restore
+     */
+    record Form(ExcludedKeyspaces excluded, boolean isCheckpoint, boolean keepsDeleted) {
+        Form(ExcludedKeyspaces excluded, boolean isCheckpoint) {
+            this(excluded, isCheckpoint, false);
+        }
+    }
+
+    private static final Duration NO_TIME_LIMIT = Duration.ofDays(365);
 
     private final OutputStream file;
     private final BackupHeader header;
@@ -79,6 +89,9 @@ final class BackupOutput {
             CheckpointFile.writeHeader(out, header);
         }
         try (SnapshotFiles files = state.snapshot()) {
+            if (!form.keepsDeleted() && state.reader().keyTable().isComplete()) {
+                manifest = CleanCheckpoint.clean(files, shard, NO_TIME_LIMIT, () -> {});
+            }
             SnapshotStream.write(files, out);
         }
         manifest.writeTo(out);

@@ -3,6 +3,7 @@ package dev.ashlar.store.backup;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -131,6 +132,30 @@ class CleanCheckpointTest {
         CheckpointConversion.run(checkpoint, converted, 0, ExcludedKeyspaces.NONE, Progress.silent(), _ -> {});
 
         assertThat(converted).hasBinaryContent(logicalBackup());
+    }
+
+    @Test
+    void theCheckpointOfARecoveryHasNoSecret() throws Exception {
+        plant(true);
+        Path file = directory.resolve("recovered");
+        Path unpacked = Files.createDirectory(directory.resolve("unpacked"));
+
+        var unused = BackupOutput.write(
+                file,
+                HEADER,
+                new BackupOutput.Form(ExcludedKeyspaces.NONE, true),
+                _ -> {},
+                backup -> backup.shard(state, 0, _ -> {}));
+
+        try (InputStream in = Files.newInputStream(file)) {
+            assertThat(CheckpointFile.readShards(
+                            in, CheckpointFile.readHeader(in), (_, shard) -> SnapshotStream.read(shard, unpacked, 0)))
+                    .hasSize(1);
+        }
+        try (KvStateMachine recovered = states.open(unpacked);
+                SnapshotFiles files = recovered.snapshot()) {
+            assertThat(secretsIn(files)).isEmpty();
+        }
     }
 
     @Test
