@@ -20,6 +20,7 @@ import dev.ashlar.etcd.proto.JoinState;
 import dev.ashlar.etcd.proto.KeyCount;
 import dev.ashlar.etcd.proto.KeyExpiry;
 import dev.ashlar.etcd.proto.KeyValue;
+import dev.ashlar.etcd.proto.KeyVersion;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.etcd.proto.LeaseExpiry;
 import dev.ashlar.etcd.proto.LeaseLeasesResponse;
@@ -254,8 +255,22 @@ public class Keyspace {
     }
 
     public Applied range(RangeRequest request) throws IOException {
-        checkThatOpen();
-        return answered(rangeOf(request).build());
+        if (!passesRevocation(request)) {
+            checkThatOpen();
+        }
+        return new Applied(rangeOf(request).build(), revision());
+    }
+
+    /**
+     * Whether a range is one key of another lease than the one that is being revoked. The renewal of a lock reads such
+     * a key, and must not wait for the revocation.
+     */
+    private boolean passesRevocation(RangeRequest request) throws IOException {
+        if (!isRevoking() || isJoining() || !request.getRangeEnd().isEmpty()) {
+            return false;
+        }
+        long lease = versions.newest(request.getKey()).map(KeyVersion::getLease).orElse(0L);
+        return lease != 0 && lease != counters.getRevocation().getLease();
     }
 
     /** As {@link #range}, for a caller that only sends the response: see {@link Applied#encodedKvs}. */

@@ -21,7 +21,10 @@ import dev.ashlar.etcd.proto.KeyspaceCreation;
 import dev.ashlar.etcd.proto.LeaseGrantRequest;
 import dev.ashlar.etcd.proto.LeaseRevokeRequest;
 import dev.ashlar.etcd.proto.PutRequest;
+import dev.ashlar.etcd.proto.RangeRequest;
+import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.TxnRequest;
+import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.Keyspace;
 import dev.ashlar.mvcc.RowKeys;
 import dev.ashlar.mvcc.Versions;
@@ -41,6 +44,7 @@ import dev.ashlar.store.kv.row.Item;
 import static dev.ashlar.store.kv.KvFixture.START_MS;
 import static dev.ashlar.store.kv.KvFixture.put;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Keys with a ttl behave alike in the key table and in another keyspace. */
 @ParameterizedClass
@@ -153,6 +157,35 @@ class TtlTest {
     @Test
     void aRenewalPassesTheRevocationOfALargeLease() throws IOException {
         apply(put("key", "v", Precondition.NONE, 5_000));
+        beginLargeRevocation();
+
+        assertThat(apply(new KvCommand.Renew("key", Precondition.NONE, 9_000))).isInstanceOf(KvResult.Written.class);
+
+        assertThat(read(Keyspace::isRevoking)).isTrue();
+        assertThat(row().getExpiresAtMs()).isEqualTo(START_MS + 9_000);
+    }
+
+    /** The renewal of a lock reads its key first. */
+    @Test
+    void aKeyOfAnotherLeaseCanBeReadDuringALargeRevocation() throws IOException {
+        kv.etcd(etcd().setLeaseGrant(LeaseGrantRequest.newBuilder().setID(2).setTTL(60)));
+        kv.etcd(etcd().setPut(PutRequest.newBuilder().setKey(KEY).setLease(2)));
+        beginLargeRevocation();
+
+        assertThat(range("key").getKvs(0).getLease()).isEqualTo(2);
+        for (String revoked : List.of("leased0", "leased9999")) {
+            assertThatThrownBy(() -> range(revoked)).hasMessage(EtcdError.REVOKING.text());
+        }
+    }
+
+    private RangeResponse range(String key) throws IOException {
+        RangeRequest request =
+                RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+        return (RangeResponse)
+                kv.shard.reader().readKey(keyspace.tenant(), request).answer();
+    }
+
+    private void beginLargeRevocation() throws IOException {
         kv.etcd(etcd().setLeaseGrant(LeaseGrantRequest.newBuilder().setID(1).setTTL(60)));
         TxnRequest.Builder puts = TxnRequest.newBuilder();
         for (int i = 0; i <= 10_000; i++) {
@@ -163,11 +196,6 @@ class TtlTest {
         }
         kv.etcd(etcd().setTxn(puts));
         kv.etcd(etcd().setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(1)));
-
-        assertThat(apply(new KvCommand.Renew("key", Precondition.NONE, 9_000))).isInstanceOf(KvResult.Written.class);
-
-        assertThat(read(Keyspace::isRevoking)).isTrue();
-        assertThat(row().getExpiresAtMs()).isEqualTo(START_MS + 9_000);
     }
 
     @Test
