@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run
 # With the Helm chart, a first install needs no further command. After the loss of all claims, and later of the namespace,
-# the cluster serves nothing until the value restore.enabled or wipe decides. Without automatic rollouts, the coordinators
-# have only the rights for the Job init.
+# the cluster serves nothing until the value restore.enabled or wipe decides, and no night deletes a backup. Without
+# automatic rollouts, the coordinators have only the rights for the Job init.
 helm_up || { not_run "there is no Helm here (HELM)"; return 0; }
 client_up
 bin/chart "$work/chart.tgz" > /dev/null
@@ -28,6 +28,7 @@ back_up_now backup-now
 
 lose_data_claims
 waits_for_decision
+backups_survive_31_nights failed
 with_values --set restore.enabled=true
 kn wait --for=condition=Complete job/restore --timeout=600s > /dev/null || die "no restore: $(kn logs job/restore --tail=5)"
 reads "$(service_url)" drill/lost kept || die "the restore has not brought the key back"
@@ -40,12 +41,12 @@ with_values
 eventually 120 "the chart has made its tokens" kn get secret ashlar-auth
 use_token
 waits_for_decision
-refusal=$(has_refused)
-with_values --set "wipe=${refusal##*wipe=}" --wait --timeout=600s
+with_values --set "wipe=$(sed -n '1s/.*wipe=//p' "$work/refusal")" --wait --timeout=600s
 eventually 120 "first write" put "$(service_url)" drill/new kept
 [ "$(status_of drill/lost)" = 404 ] || die "the wiped cluster has an old key"
 [ "$(fencing_token after-wipe)" -gt "$token" ] || die "a fencing token is not above $token"
 seen "after the loss of the namespace, no write was served until the wipe"
+backups_survive_31_nights succeeded
 
 "$HELM" uninstall ashlar -n "$namespace" > /dev/null 2>&1
 in_client ': > /tmp/curlrc'

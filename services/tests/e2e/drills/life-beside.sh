@@ -50,8 +50,7 @@ restore_beside() { # ACCESS-KEY [TIME]
 
 is_restored() {
   eventually 120 "Argo CD has created the Job" kn get job restore -o name
-  has_ended() { kn get job restore -o 'jsonpath={.status.conditions[?(@.status=="True")].type}' | grep -E 'Complete|Failed'; }
-  if ! (eventually 600 "the Job restore has ended" has_ended) || [[ $(has_ended) != *Complete* ]]; then
+  if ! (eventually 600 "the Job restore has ended" job_has_ended restore) || [[ $(job_has_ended restore) != *Complete* ]]; then
     show_trouble # of the copy; the run shows that of the first cluster
     die "the copy was not restored"
   fi

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run
 # The claims of all servers are lost, and later the whole namespace. Each time the cluster serves nothing, and Argo CD
-# shows Degraded, until `rollout restore` or `rollout wipe` decides. LostClusterTest runs 31 backup Jobs in both states.
+# shows Degraded, until `rollout restore` or `rollout wipe` decides. No later night deletes a backup.
 # Environment: production
 in_production || return 0
 withdraw_bad_tag
@@ -22,6 +22,7 @@ began=$(now_ms)
 lose_data_claims
 asks_for_decision 'the claims'
 rollout_refuses 'waits for a restore' backup
+backups_survive_31_nights failed
 rollout restore --yes
 saved_keys_are_back
 token=$(fencing_token before-wipe)
@@ -38,6 +39,8 @@ becomes_healthy
 [ "$(status_of saved/1)" = 404 ] || die "the wiped cluster has an old key"
 [ "$(fencing_token after-wipe)" -gt "$token" ] || die "a fencing token is not above $token"
 ! grep '^wipe=' "$(overlay_file parameters.env)" || die "the wipe has left its parameter"
+put "$(service_url)" members/first up
+backups_survive_31_nights succeeded
 backups=$(rollout backups)
 grep -E " bucket +full +[^ ]+ +[0-9]{3,} " <<< "$backups" || die "the bucket lacks the backup, or its keys: $backups"
 : > "$work/logged" # the wipe has deleted the writes of earlier drills

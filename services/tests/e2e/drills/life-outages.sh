@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run
 # Argo CD is not green with a tag that does not exist, an expired certificate, two of three nodes off, or a stopped cluster.
+# A backup that began under that tag blocks no later one.
 in_production || return 0
 on_test_cluster || return 0
 
@@ -51,11 +52,16 @@ set_version coordinator mistyped
 push "Release a mistyped tag"
 argocd_says Degraded coordinator 'coordinator-[0-9] is in ImagePullBackOff.*ashlar/coordinator:mistyped'
 eventually 30 "the status names the image" status_matches '"pod_failing: .*ashlar/coordinator:mistyped'
+kn create job backup-mistyped --from=cronjob/backup > /dev/null
+lacks_image() { kn get pods -l job-name=backup-mistyped -o 'jsonpath={..state.waiting.message}' | grep mistyped; }
+eventually 120 "the backup's pod lacks its image" lacks_image
 set_version store "$stores_tag"
 set_version coordinator "$coordinators_tag"
 push "Revert the mistyped tag"
 becomes_healthy
 writers_clean
+said=$(rollout backup) || die "$said"
+[[ $said == *'deleting the backup backup-mistyped'*'done: '* ]] || die "$said"
 
 # The certificate nears its end, and expires.
 certificate_ends_in $((20 * 86400))

@@ -22,7 +22,7 @@ file=$(kn logs job/restore | sed -n 's/^restore: verified \([^ ]*\) .*/\1/p')
 echo "restoreFrom=$file" >> "$(overlay_file parameters.env)"
 component_off restore
 push "Pin the backup"
-wait_app store 300
+eventually 300 "Argo CD has removed the Job, and shows the stop" health_is Suspended
 delete_data_claims
 component_off stop
 component_on restore

@@ -11,7 +11,7 @@ ln -sfn "$work/tls" "$work/operator/ashlar-secrets/ashlar"
 
 runbook() { # WORDS: the commands that have them, indented or in backquotes, for this namespace
   # shellcheck disable=SC2016 # the backquotes of Markdown
-  sed -nE 's/^    (.*)/\1/p; t; s/[^`]*`((kubectl|ashlar) [^`]*)`.*/\1/p' \
+  sed -nE 's/^    (.*)/\1/p; t; s/.*`((kubectl|ashlar) [^`]*)`.*/\1/p' \
     "$repository/docs/operations/runbook.md" "$repository/docs/operations/restore.md" |
     grep -F -- "$1" | uniq | sed "s/-n ashlar /-n $namespace /" | grep . || die "the runbook has no command with '$1'"
 }

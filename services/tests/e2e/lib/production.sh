@@ -81,7 +81,8 @@ install_overlay() { # CHECKOUT VERSION
   uninstalled=''
   connect_client "$work/tls/ca.crt"
   eventually 600 "the stores are ready" kn rollout status statefulset/store --timeout=60s
-  in_client "curl -fsS -K /tmp/curlrc --retry 5 --retry-connrefused $(service_url)/v1/kv" > /dev/null || die "the first read fails"
+  # The stores are ready before the Job init has let the cluster form.
+  eventually 300 "the first read" in_client "curl -fsS -m 10 -o /dev/null -K /tmp/curlrc $(service_url)/v1/kv"
 }
 
 connect_client() { # CA-FILE

@@ -117,7 +117,36 @@ lose_namespace() {
 }
 secrets_return() { kn apply -f "$work/secrets.yaml" > /dev/null; }
 
-has_refused() { kn logs job/init | grep 'refused: the disks are empty'; }
+# Runs a Job from the CronJob's template until it has ended. Without an owner, no history limit deletes it.
+run_backup_job() { # NAME SPEC, as a patch in JSON
+  kn create job "$1" --from=cronjob/backup --dry-run=client -o json |
+    k patch --local -f - -o json -p "{\"metadata\": {\"ownerReferences\": null}, \"spec\": $2}" | kn create -f - > /dev/null
+  eventually 600 "the Job $1 has ended" slowly job_has_ended "$1"
+}
+job_has_ended() { kn get job "$1" -o 'jsonpath={.status.conditions[?(@.status=="True")].type}' | grep -wE 'Complete|Failed'; } # JOB
+
+list_saved() { # FILE: gets a line `NAME PLACES` for each backup
+  run_backup_job list '{"template": {"spec": {"containers": [{"name": "backup", "args": ["restore", "/backup", "--list"]}]}}}'
+  kn logs job/list -c backup | awk '/^[0-9]+-/ {print $5, $3}' | sort | not_empty backups > "$1"
+  kn delete job list --cascade=foreground > /dev/null
+}
+
+# One night more than the bucket keeps. The Jobs of a waiting cluster fail, and those of a wiped one rotate their own files.
+backups_survive_31_nights() { # failed|succeeded
+  local parallelism=1 new=30
+  [ "$1" = succeeded ] || parallelism=4 new=0
+  list_saved "$work/saved.before"
+  run_backup_job nights "{\"completionMode\": \"Indexed\", \"completions\": 31, \"parallelism\": $parallelism,
+    \"backoffLimit\": null, \"backoffLimitPerIndex\": 0}"
+  [ "$(kn get job nights -o "jsonpath={.status.$1}")" = 31 ] || die "not all 31 Jobs have $1: $(kn logs job/nights --tail=3)"
+  kn delete job nights --cascade=foreground > /dev/null
+  list_saved "$work/saved.after"
+  prints_nothing comm -23 "$work"/saved.{before,after} >&2 || die "31 Jobs have deleted these backups"
+  [ "$(comm -13 "$work"/saved.{before,after} | wc -l)" = $new ] || die "there are not $new new backups: $(cat "$work/saved.after")"
+  seen "all $(wc -l < "$work/saved.before") backups have survived 31 Jobs that $1"
+}
+
+has_refused() { kn logs job/init | grep 'refused: the disks are empty' > "$work/refusal"; }
 
 # The Job init has refused, the stores take no write, and no coordinator is ready.
 waits_for_decision() {

@@ -137,8 +137,6 @@ revert_access() { # MESSAGE: of the commit
 }
 access_is_synced() { [ "$(kn get configmap access -o 'jsonpath={.data.access}')" = "$(cat "$(overlay_file access)")" ]; }
 
-# For long waits, during which kubectl would take the processors from the cluster.
-slowly() { "$@" || { sleep 2; return 1; }; } # COMMAND...
 within_two_minutes() { # TEXT COMMAND...: of `synced`
   eventually $((synced + 120 - SECONDS)) "$1" slowly "${@:2}"
   [ $((SECONDS - synced)) -le 120 ] || die "$1: only after $((SECONDS - synced)) s"

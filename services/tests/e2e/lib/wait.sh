@@ -9,6 +9,9 @@ eventually() { # SECONDS TEXT COMMAND...
   done
 }
 
+# For long waits, during which kubectl would take the processors from the cluster.
+slowly() { "$@" || { sleep 2; return 1; }; } # COMMAND...
+
 # Unlike [ -z "$(COMMAND)" ], this does not take a failed command for an empty result.
 prints_nothing() { # COMMAND...
   local output
