@@ -137,6 +137,27 @@ class ExampleOverlayCommandsTest {
         }
     }
 
+    /** Regression: the command waited until its timeout for a Healthy that a stopped cluster no longer shows. */
+    @Test
+    void aReleaseIntoAStoppedClusterEndsWithItsSync() throws Exception {
+        deploy("rolling");
+        String argoCd = """
+                cluster() {
+                  case $* in
+                    *source.path*) echo "$OVERLAY|$OVERLAY" ;;
+                    *applications*) echo "Synced|Suspended|$(git rev-parse HEAD)|Succeeded|" ;;
+                  esac
+                }
+                export -f cluster
+                export KUBECTL=cluster FORCE=0 WAIT=1
+                """;
+        assertThat(run(argoCd + "! bin/rollout release 2")).contains("not done");
+
+        run("bin/rollout switch stopped");
+
+        assertThat(run(argoCd + "bin/rollout release 3")).endsWith("Synced and Suspended");
+    }
+
     @Test
     void neitherALostQuorumNorAClosedKeyspaceHoldsAPromotion() throws Exception {
         deploy("partitioned");
