@@ -142,6 +142,7 @@ metadata:
 rules:
   - {apiGroups: [batch], resources: [cronjobs], resourceNames: [backup], verbs: [get]}
   - {apiGroups: [batch], resources: [jobs], resourceNames: [init], verbs: [get, create, patch]}
+  - {apiGroups: [batch], resources: [jobs], resourceNames: [restore], verbs: [get]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -35,6 +35,10 @@ final class InitJob {
                     + " you decide. Run `rollout restore` to get the data back, or `rollout wipe` to start empty. For Helm, see"
                     + " docs/operations/restore.md#a-cluster-that-has-lost-its-data.";
 
+    private static final String RESTORED_EARLIER =
+            "The disks are empty, and the Job restore has completed earlier, so the cluster serves nothing. End that"
+                    + " restore with `rollout switch automatic`, or Helm's restore.enabled=false. Then see"
+                    + " docs/operations/restore.md#a-cluster-that-has-lost-its-data.";
     private static final String CANNOT_CHECK =
             "The new cluster serves nothing, since the Job init could not check the claim"
                     + " backup and the bucket for backups. See that Job's log and events, and correct the Secret ashlar-s3 or"
@@ -51,7 +55,10 @@ final class InitJob {
         String path = resources.batchPath("jobs/init");
         if (cronJob.isEmpty()) {
             failure = Optional.empty();
-            return failure;
+            return resources
+                    .get(resources.batchPath("jobs/restore"))
+                    .filter(restore -> restore.at("/status/succeeded").asInt() > 0)
+                    .map(_ -> RESTORED_EARLIER);
         }
         Optional<JsonNode> job = resources.get(path);
         ObjectNode limits = (ObjectNode) resources.json().readTree(LIMITS);
@@ -76,8 +83,8 @@ final class InitJob {
 
     /** The condition of a cluster that keeps waiting for this reason. */
     static Condition condition(String obstacle) {
-        return new Condition(
-                obstacle.equals(HAS_BACKUPS) ? Condition.Cause.DATA_LOST : Condition.Cause.INIT_FAILING, obstacle);
+        boolean isLost = obstacle.equals(HAS_BACKUPS) || obstacle.equals(RESTORED_EARLIER);
+        return new Condition(isLost ? Condition.Cause.DATA_LOST : Condition.Cause.INIT_FAILING, obstacle);
     }
 
     private static JsonNode from(JsonNode cronJob, ObjectNode limits) throws IOException {

@@ -40,6 +40,19 @@ class InitJobTest {
         assertThat(writes()).isEmpty();
     }
 
+    /** Regression: a loss of the disks stayed Progressing for ever while a finished restore was still listed. */
+    @Test
+    void aFinishedRestoreFillsNoLaterCluster() throws Exception {
+        cronJob("\"ashlar.dev/wipe\": \"\"");
+        api.others.put("restore", "{\"status\": {\"active\": 1}}");
+        assertThat(job.ensure(api.resources)).isEmpty();
+
+        api.others.put("restore", "{\"status\": {\"succeeded\": 1}}");
+
+        assertThat(job.ensure(api.resources).map(InitJob::condition).map(Condition::cause))
+                .hasValue(Cause.DATA_LOST);
+    }
+
     @Test
     void theJobHasTheBucketOfTheBackups() throws Exception {
         cronJob("\"ashlar.dev/init\": \"wanted\", \"ashlar.dev/wipe\": \"\"");
