@@ -324,6 +324,7 @@ check_service() {
     if uses s3 && ! grep -qE '[ ,]bucket ' <<< "$backups"; then
       install_failed "no backup has reached the bucket. Once the credentials may write there, run $(printed backup)"
     fi
+    refuse_public_backup "$(awk '$3 ~ /bucket/ { print $5; exit }' <<< "$backups")"
     say "backups exist, so no key was written and no backup made"
     warn_of_missing_backup
     return
@@ -333,6 +334,15 @@ check_service() {
   [ "$(< "$scratch/response")" = "$value" ] || install_failed "the key $install_key does not have the value that was just written"
   say "wrote and read the key $install_key, which expires in an hour"
   make_backup
+  ! uses s3 || refuse_public_backup "$(basename "$(job_reported file)")"
+}
+
+# An s3:// address does not name its server, and a bucket that this machine cannot reach passes.
+refuse_public_backup() { # NAME of a backup in the bucket
+  local url
+  url=$(secret_file ashlar-s3 ASHLAR_S3_URL) || true
+  [[ -n $1 && $url == http* && $(curl -q -s -m 10 -r 0-0 -o /dev/null -w '%{http_code}' "${url%/}/$1") == 206 ]] || return 0
+  install_failed "${url%/}/$1 can be read without credentials, and backups have every value. Block the bucket's public access"
 }
 
 # The token goes into a file, since other users can read a command's arguments.

@@ -1,9 +1,12 @@
 package dev.ashlar.acceptance.commits;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
+import com.sun.net.httpserver.HttpServer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -157,6 +160,27 @@ class InstallTest {
                 .contains("function ofCluster()")
                 .endsWith("    end\n    -- The StatefulSets of other applications:\n    " + others.replace('|', '\n')
                         + "\n");
+    }
+
+    @Test
+    void aBackupThatEverybodyCanReadFailsTheInstall() throws Exception {
+        HttpServer bucket = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        bucket.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(exchange.getRequestURI().getPath().equals("/b/public") ? 206 : 403, -1);
+            exchange.close();
+        });
+        bucket.start();
+        String check = """
+                bin=bin; . bin/install.sh; unset -f curl; export no_proxy='*'
+                die() { echo "$*"; exit 1; }
+                secret_file() { echo http://localhost:%d/b/; }
+                refuse_public_backup\s""".formatted(bucket.getAddress().getPort());
+        try {
+            assertThat(user.run(check + "private")).isEmpty();
+            assertThat(user.refused(check + "public")).contains("/b/public can be read without credentials");
+        } finally {
+            bucket.stop(0);
+        }
     }
 
     @Test
