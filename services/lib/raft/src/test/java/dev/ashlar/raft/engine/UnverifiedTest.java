@@ -6,6 +6,7 @@ import io.microraft.RaftRole;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -41,6 +42,29 @@ class UnverifiedTest extends SimScenarioTest {
         assertThat(cluster.leader(0)).isEmpty();
         cluster.nodes().stream().filter(node -> !node.isUp()).forEach(SimNode::start);
         assertConverges();
+    }
+
+    /** The leader has seen the replica acknowledge entries that the copy lacks. */
+    @ParameterizedTest(name = "{0} entries are missing")
+    @ValueSource(ints = {1, 50})
+    void anOlderCopyCatchesUpWithTheLeaderThatKnewItsOriginal(int missing) {
+        start(3);
+        assertWrites(1);
+        cluster.world.runFor(SECOND);
+        Runnable restore = b.snapshotDisk();
+        for (int i = 0; i < missing; i++) {
+            cluster.submit(0);
+            cluster.world.runFor(SECOND / 20);
+        }
+        int term = term(a);
+        b.kill();
+        restore.run();
+
+        restartUnverified(b);
+        cluster.world.runFor(5 * SECOND);
+
+        assertThat(term(a)).as("setup").isEqualTo(term);
+        cluster.checkConverged();
     }
 
     @Test
