@@ -391,10 +391,13 @@ public final class WatchStream implements WatchIndex.Reader {
             return;
         }
         newest = Math.max(newest, backend.revision());
+        long told = Math.max(toldProgress, sender.highest());
         for (Watcher watcher : List.copyOf(watchers.values())) {
-            if (watcher.isSilent() && watcher.next() > newest && watcher.hasStarted(newest)) {
-                toldProgress = newest;
-                out.send(response(watcher.id(), newest).build());
+            // Under steady writes, no watch is ever at the newest revision.
+            long reached = Math.min(newest, watcher.next() - 1);
+            if (watcher.isSilent() && reached >= Math.max(told, watcher.begun()) && watcher.hasStarted(reached)) {
+                toldProgress = Math.max(toldProgress, reached);
+                out.send(response(watcher.id(), reached).build());
             }
         }
     }

@@ -128,6 +128,24 @@ class SleepingWatchesTest {
                 .satisfies(watch -> assertThat(watch.received).isEqualTo(1)));
     }
 
+    /** Under steady writes, the index is always a read behind the keyspace. */
+    @Test
+    void anIdleWatchGetsItsProgressWhileOtherKeysKeepChanging() {
+        onLoop(() -> new Client().create(one(0).setProgressNotify(true)));
+        onLoop(() -> write(put(1, 1)));
+        settle();
+        Client client = clients.getFirst();
+        onLoop(client.stream::notifyProgress);
+        long judged = backend.revision();
+
+        onLoop(() -> {
+            write(put(1, 1));
+            client.stream.notifyProgress();
+        });
+
+        assertThat(client.notified).containsExactly(judged);
+    }
+
     static IntStream seeds() {
         return IntStream.range(0, Integer.getInteger("watch.seeds", 20));
     }
@@ -370,6 +388,7 @@ class SleepingWatchesTest {
         private final WatchStream stream = new WatchStream(backend, backend.load(), loop, this);
         private final Map<Long, Watch> watches = new HashMap<>();
         private final Queue<Watch> uncreated = new ArrayDeque<>();
+        private final List<Long> notified = new ArrayList<>();
         private boolean awaitsProgress;
         private boolean isFull;
         private int visits;
@@ -439,6 +458,7 @@ class SleepingWatchesTest {
                 watches.values().forEach(watch -> watch.assertProgress(revision));
             } else {
                 watches.get(response.getWatchId()).assertProgress(revision);
+                notified.add(revision);
             }
         }
 
