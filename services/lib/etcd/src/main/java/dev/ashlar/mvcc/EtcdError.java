@@ -90,8 +90,8 @@ public enum EtcdError {
             "ashlar: the response would be too large; nothing was changed. Ask for fewer keys with a limit"),
     TXN_READS_TOO_MUCH(
             Code.RESOURCE_EXHAUSTED,
-            "ashlar: the ranges of a transaction may visit about 1000000 keys together; nothing was changed. Use smaller"
-                    + " ranges, or read them one by one at the same revision"),
+            "ashlar: the ranges of a transaction may visit about 1000000 keys together, within 5 s; nothing was changed."
+                    + " Use smaller ranges, or read them one by one at the same revision"),
     RANGE_INTERRUPTED(
             Code.UNAVAILABLE,
             "ashlar: the revision of a large response was compacted while it was read; nothing was changed. Try again"),

@@ -79,7 +79,7 @@ public class Keyspace {
 
     /** Opens a keyspace for reads that are not part of a command. */
     public static Keyspace view(Table table, int number) throws IOException {
-        return new Keyspace(table, number, ReadBudget.ofReads());
+        return new Keyspace(table, number, ReadBudget.ofReads(System::nanoTime));
     }
 
     /** Reads the counters of a keyspace. */

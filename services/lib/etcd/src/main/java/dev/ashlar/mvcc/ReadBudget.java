@@ -1,6 +1,7 @@
 package dev.ashlar.mvcc;
 
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 import dev.ashlar.common.memory.Reservation;
 
@@ -28,6 +29,9 @@ public final class ReadBudget {
      * as it may outside a transaction.
      */
     static final long TXN_ROWS_MAX = 1_000_000;
+
+    /** The same as a time, for rows that no count sees: RocksDB steps over each deleted key until it has compacted it. */
+    static final long TXN_NANOS_MAX = 5_000_000_000L;
 
     /** Size of a looked-up value that takes as long as a row of a scan. */
     private static final int ROW_WORTH_BYTES = 512;
@@ -65,6 +69,9 @@ public final class ReadBudget {
 
     private long neededBytes;
 
+    /** Time since the read began; 0 without a clock, as for commands. */
+    private LongSupplier elapsedNanos = () -> 0;
+
     private ReadBudget(long rowsMax, long bytesMax) {
         this.rowsMax = rowsMax;
         this.bytesMax = bytesMax;
@@ -77,6 +84,14 @@ public final class ReadBudget {
     /** Limits for reads outside the log: only the memory of this process matters. */
     static ReadBudget ofReads() {
         return new ReadBudget(Long.MAX_VALUE, readBytesMax());
+    }
+
+    /** As {@link #ofReads()}, for a read that may be a transaction, and begins now. */
+    static ReadBudget ofReads(LongSupplier clockNanos) {
+        ReadBudget budget = ofReads();
+        long beganNanos = clockNanos.getAsLong();
+        budget.elapsedNanos = () -> clockNanos.getAsLong() - beganNanos;
+        return budget;
     }
 
     /** Size of the largest response that this process builds in memory for a read. */
@@ -160,7 +175,7 @@ public final class ReadBudget {
 
     /** Must be called before each range that a transaction reads or compares. Commands have their own limit. */
     void beginRange() {
-        if (!isForCommands() && rows + lookupRows > TXN_ROWS_MAX) {
+        if (!isForCommands() && (rows + lookupRows > TXN_ROWS_MAX || elapsedNanos.getAsLong() > TXN_NANOS_MAX)) {
             throw EtcdError.TXN_READS_TOO_MUCH.exception();
         }
     }

@@ -5,6 +5,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
@@ -140,9 +142,8 @@ class RangeReadTest {
                 .setResult(Compare.CompareResult.GREATER)
                 .build();
 
-        TxnResponse counts = (TxnResponse) Keyspace.view(table, 0)
-                .read(txn(ranges, all().setCountOnly(true)))
-                .answer();
+        TxnResponse counts = (TxnResponse)
+                view(() -> 0).read(txn(ranges, all().setCountOnly(true))).answer();
 
         assertThat(counts.getResponses(ranges - 1).getResponseRange().getCount())
                 .isEqualTo(KEYS);
@@ -152,7 +153,21 @@ class RangeReadTest {
                 TxnRequest.newBuilder()
                         .addAllCompare(Collections.nCopies(ranges + 1, exist))
                         .build())) {
-            assertThatThrownBy(() -> Keyspace.view(table, 0).read(txn)).hasMessage(EtcdError.TXN_READS_TOO_MUCH.text());
+            assertThatThrownBy(() -> view(() -> 0).read(txn)).hasMessage(EtcdError.TXN_READS_TOO_MUCH.text());
         }
+    }
+
+    /** A range of deleted keys takes time, and has no rows. */
+    @Test
+    void aReadingTransactionBeginsNoRangeBeyondItsTime() throws IOException {
+        AtomicLong nanos = new AtomicLong();
+        Keyspace slow = view(() -> nanos.addAndGet(ReadBudget.TXN_NANOS_MAX / 10));
+        TxnRequest ofNoKeys = txn(20, all().setKey(ByteString.copyFromUtf8("x")));
+
+        assertThatThrownBy(() -> slow.read(ofNoKeys)).hasMessage(EtcdError.TXN_READS_TOO_MUCH.text());
+    }
+
+    private Keyspace view(LongSupplier clockNanos) throws IOException {
+        return new Keyspace(table, 0, ReadBudget.ofReads(clockNanos));
     }
 }
