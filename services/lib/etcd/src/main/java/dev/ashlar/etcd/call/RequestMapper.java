@@ -70,6 +70,17 @@ public final class RequestMapper {
         };
     }
 
+    /** The same read for a request that {@link #isSerializable}, but linearizable. One such step decides for a transaction. */
+    public static Message linearizable(Message request) {
+        if (request instanceof RangeRequest range) {
+            return range.toBuilder().clearSerializable().build();
+        }
+        TxnRequest.Builder txn = ((TxnRequest) request).toBuilder();
+        RequestOp.Builder step = txn.getSuccessCount() > 0 ? txn.getSuccessBuilder(0) : txn.getFailureBuilder(0);
+        step.getRequestRangeBuilder().clearSerializable();
+        return txn.build();
+    }
+
     /** Highest revision that a serializable read names; 0 when it reads the newest one. */
     public static long revisionNeeded(Message request) {
         return switch (request) {

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import com.google.protobuf.ByteString;
@@ -24,7 +23,6 @@ import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
-import dev.ashlar.etcd.call.RequestMapper;
 import dev.ashlar.etcd.feed.ChangePages;
 import dev.ashlar.etcd.proto.AuthenticateRequest;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
@@ -116,7 +114,7 @@ public final class EtcdBackend implements Backend {
         this.feed = feed;
         this.pages = new ChangePages(
                 load, query -> feed.read(number, query), this::revision, task -> local.listen(number, task));
-        this.reads = new MonotonicReads(revision -> local.reached(number, revision));
+        this.reads = new MonotonicReads(local::withinElection);
         this.snapshots = snapshots;
         this.store = store;
         this.permissions = permissions;
@@ -130,15 +128,9 @@ public final class EtcdBackend implements Backend {
 
     @Override
     public Future<ByteString> ask(Method method, Message request, Caller caller) {
-        Future<ByteString> response = inOrder(request, () -> send(method, request, caller));
+        Future<ByteString> response = reads.call(request, sent -> send(method, sent, caller));
         caller.listener().asked(request, response);
         return response;
-    }
-
-    private Future<ByteString> inOrder(Message request, Supplier<Future<ByteString>> call) {
-        return RequestMapper.isSerializable(request)
-                ? reads.read(call)
-                : call.get().onSuccess(reads::responded);
     }
 
     private Future<ByteString> send(Method method, Message request, Caller caller) {
@@ -198,7 +190,7 @@ public final class EtcdBackend implements Backend {
 
     @Override
     public Future<ByteString> part(RangeRequest request, Caller caller) {
-        return inOrder(request, () -> askAs(caller, asker -> leader.part(number, request, asker)));
+        return reads.call(request, sent -> askAs(caller, asker -> leader.part(number, (RangeRequest) sent, asker)));
     }
 
     /** Whether the caller's certificate stands for one of etcd's users. A login by password takes precedence. */

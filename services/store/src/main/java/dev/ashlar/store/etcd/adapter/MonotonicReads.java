@@ -1,50 +1,61 @@
 package dev.ashlar.store.etcd.adapter;
 
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.vertx.core.Future;
 
 import dev.ashlar.etcd.call.Answers;
+import dev.ashlar.etcd.call.RequestMapper;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
 
 /**
  * Keeps the serializable reads of one keyspace from being older than an earlier response of this store. A member of etcd
  * applies a write before it responds, so its clients read their own writes. A store relays the leader's response, and its
- * replica may lack that revision while the leadership moves. Any thread.
+ * replica may lack that revision while it catches up, or while the leadership moves. Any thread.
  */
 final class MonotonicReads {
-    private final LongFunction<Future<Void>> applied;
+    private final UnaryOperator<Future<ByteString>> deadline;
     private final AtomicLong newest = new AtomicLong();
 
-    /** @param applied completes when the local replica has a revision, and fails if that takes long */
-    MonotonicReads(LongFunction<Future<Void>> applied) {
-        this.applied = applied;
+    /** @param deadline fails a call with {@link EtcdError#NO_LEADER} if it takes long, as with a frozen leader */
+    MonotonicReads(UnaryOperator<Future<ByteString>> deadline) {
+        this.deadline = deadline;
     }
 
-    /** Notes the revision of an encoded response that a client gets. */
-    void responded(ByteString response) {
+    /** Sends any request. A serializable read whose result is too old is sent again as a linearizable one. */
+    Future<ByteString> call(Message request, Function<Message, Future<ByteString>> send) {
+        long needed = newest.get();
+        Future<ByteString> first = send.apply(request);
+        if (!RequestMapper.isSerializable(request)) {
+            return first.onSuccess(this::responded);
+        }
+        return first.compose(response -> Answers.revisionOf(response) >= needed ? first : again(request, send, needed))
+                .onSuccess(this::responded);
+    }
+
+    /** A serializable read needs no leader. Without one, the replica serves what it has, and later reads do not wait. */
+    private Future<ByteString> again(Message request, Function<Message, Future<ByteString>> send, long needed) {
+        return deadline.apply(send.apply(RequestMapper.linearizable(request)))
+                // A restore may have lowered the revision.
+                .onSuccess(response -> newest.compareAndSet(needed, Answers.revisionOf(response)))
+                .recover(failed -> {
+                    if (failed instanceof EtcdException refused && refused.error() == EtcdError.NO_LEADER) {
+                        newest.compareAndSet(needed, 0);
+                        return send.apply(request);
+                    }
+                    return Future.failedFuture(failed);
+                });
+    }
+
+    private void responded(ByteString response) {
         long revision = Answers.revisionOf(response);
         if (revision > newest.get()) {
             newest.accumulateAndGet(revision, Math::max);
         }
-    }
-
-    /**
-     * Runs a serializable read, and runs it again once the replica has caught up if its result is too old. Such a read
-     * needs no majority, so a replica that cannot catch up serves what it has, and later reads do not wait for it again.
-     */
-    Future<ByteString> read(Supplier<Future<ByteString>> read) {
-        long needed = newest.get();
-        return read.get()
-                .compose(response -> Answers.revisionOf(response) >= needed
-                        ? Future.succeededFuture(response)
-                        : applied.apply(needed).transform(waited -> {
-                            if (waited.failed()) {
-                                newest.compareAndSet(needed, 0);
-                            }
-                            return read.get();
-                        }));
     }
 }

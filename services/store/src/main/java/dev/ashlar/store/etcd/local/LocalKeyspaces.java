@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -137,24 +136,20 @@ public class LocalKeyspaces {
         return applied(index, SOON_MS, EtcdError.BEHIND);
     }
 
-    /** Completes when the replica has a revision of a keyspace. Fails if an election would have ended by then. */
-    public Future<Void> reached(int number, long revision) {
-        return await(
-                all -> all.get(number).filter(one -> one.revision() >= revision).isPresent(),
-                STALE_MS,
-                EtcdError.BEHIND);
+    /** Fails a call with {@link EtcdError#NO_LEADER} once an election would have ended. On an event loop. */
+    public <T> Future<T> withinElection(Future<T> call) {
+        Promise<T> result = Promise.promise();
+        long deadline = vertx.setTimer(STALE_MS, late -> result.tryFail(EtcdError.NO_LEADER.exception()));
+        call.onComplete(result::tryComplete, result::tryFail);
+        return result.future().onComplete(done -> vertx.cancelTimer(deadline));
     }
 
     private Future<Void> applied(long index, long waitMs, EtcdError whenLate) {
-        return await(all -> all.index() >= index, waitMs, whenLate);
-    }
-
-    private Future<Void> await(Predicate<VisibleKeyspaces> isThere, long waitMs, EtcdError whenLate) {
         Promise<Void> applied = Promise.promise();
         Context context = vertx.getOrCreateContext();
         Runnable look = () -> {
             if (replica()
-                    .filter(replica -> isThere.test(replica.kv().keyspaces()))
+                    .filter(replica -> replica.kv().keyspaces().index() >= index)
                     .isPresent()) {
                 context.runOnContext(now -> applied.tryComplete());
             }
