@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run
 # A production overlay that the last release's make-overlay has written, with tokens, TLS, S3 and the archiver, follows
-# docs/operations/upgrade.md under load. It is reverted, and upgraded again with a copied base. No request fails.
+# docs/operations/upgrade.md under load. It is reverted, upgraded again with a copied base, and finalized. No request fails.
 # The new version then restores a backup of the old one. RELEASED names the commit.
 # Environment: production
 in_production && on_test_cluster || return 0
@@ -38,10 +38,17 @@ finish_upgrade() { # from the tags in step 3 to the end of step 4
   [ "$(server_pods) $(secret_versions)" = "$pods $secrets" ] || die "the install has restarted a pod or changed a Secret"
 }
 
-finalize() {
+finalize() { # step 5
+  local command hosts
+  command=$(upgrade_command '^ashlar finalize') || exit
+  hosts=$(kn get service store coordinator -o "jsonpath={range .items[*]}{.spec.clusterIP} {.metadata.name}.$namespace.svc{'\n'}{end}")
+  from_outside "$hosts" "export ASHLAR_TOKEN=$admin_token ASHLAR_CA_FILE=ca.crt ASHLAR_ENDPOINT=https://store.$namespace.svc:8080 \
+    ASHLAR_COORDINATOR=https://coordinator.$namespace.svc:8080; $command"
+}
+renewal_gets() { # STATUS: the call needs data format 5
   local response
-  response=$(http POST "https://coordinator.$namespace.svc.cluster.local:8080/v1/finalize")
-  [[ $response == 20* ]] || { echo "$response"; return 1; }
+  response=$(http POST "$(service_url)/v1/ttl/life/renewed?ttl=10m")
+  [[ $response == "$1"* ]] || { echo "$response"; return 1; }
 }
 
 # The old version, and its backup
@@ -74,7 +81,10 @@ rollout backup
 as_operator "$(upgrade_command 'make-overlay --copy-base')"
 ! grep '?ref=' "$(overlay_file kustomization.yaml)" "$(overlay_file bootstrap/kustomization.yaml)" || die "these entries still need Ashlar's repository"
 finish_upgrade
+put "$(service_url)" 'life/renewed?ttl=10m' v
+renewal_gets 409 || die "the cluster has data format 5 before it was finalized"
 eventually 120 "finalize is accepted" finalize
+eventually 60 "the cluster has data format 5" renewal_gets 200
 writers_clean
 has_no_new_gap() { [ "$(archive_field gaps)" -le "$gaps" ] || { echo "$(archive_field gaps) gaps, and $gaps before"; return 1; }; }
 eventually 120 "the upgrades have left no gap in the archive" has_no_new_gap

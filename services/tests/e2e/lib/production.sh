@@ -112,6 +112,14 @@ as_operator() { # COMMANDS [REPLY]
   (cd "$(deployed)" && env -u KUBECTL -u BASE_REF HOME="$work/home" PATH="$work/operator:$PATH" SHELL="$BASH" \
     ASHLAR="$repository" REPO_URL="$GIT_URL" "${shell[@]}" <<< "${2:-}") 2>&1 | sed -u 's/\r//g' | tee "$work/said" || die "'$1' has failed"
 }
+# Runs commands as a client on this machine, with `ashlar` and etcdctl, and with a file /etc/hosts of their own. Needs root.
+from_outside() { # HOSTS COMMANDS
+  { cat /etc/hosts; echo "$1"; } > "$work/hosts"
+  # shellcheck disable=SC2016 # the inner shell expands them
+  (cd "$work/tls" && HOME=$work/home PATH=$repository/services/tools/cli/target:$repository/bin:$(dirname "${ETCD:-.}"):$PATH \
+    no_proxy='*' NO_PROXY='*' unshare --mount bash -ec 'mount --bind "$0" /etc/hosts; eval "$1"' "$work/hosts" "$2") 2>&1 |
+    tee "$work/said"
+}
 has_said() { grep -qE -- "$1" "$work/said" || die "'$1' is missing in the output above"; } # PATTERN
 
 secret_versions() { kn get secrets -o 'jsonpath={.items[*].metadata.resourceVersion}' | not_empty Secrets; }
