@@ -1883,7 +1883,7 @@ paths:
         name: retention
         schema:
           type: string
-          pattern: "^(0|none|[1-9][0-9]{0,8}(s|m|h|rev))$"
+          pattern: "^(0|none|[1-9][0-9]{0,8}(s|m|h|d|rev))$"
       - $ref: "#/components/parameters/keyspace"
       responses:
         "200":

@@ -110,7 +110,7 @@ etcd:
   # etcd's API on port 2379 of the stores.
   enabled: true
   # Keyspaces by name, each with a Service: `team-a: {quota: 128MiB, rate: 500, retention: 1h}`.
-  # Removing one here deletes no data.
+  # Each needs a quota, and a retention here or below; 0 means no limit. Removing one here deletes no data.
   keyspaces: {}
   # History that automatic compaction leaves to keyspaces without a retention: 1h, 10000rev, or 0 to keep all.
   retention: 0

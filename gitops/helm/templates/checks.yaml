@@ -21,6 +21,18 @@ A release of 0.7.0 or earlier keeps its behaviour and its disk size with these v
 {{- if and (or $etcd.keyspaces $etcd.retention $etcd.clientCertificates) (not $etcd.enabled) }}
 {{- fail "etcd.keyspaces, etcd.retention and etcd.clientCertificates need etcd.enabled=true" }}
 {{- end }}
+{{- range $name, $limits := $etcd.keyspaces }}
+{{- $missing := list }}
+{{- if kindIs "invalid" ($limits).quota }}
+{{- $missing = append $missing "a quota" }}
+{{- end }}
+{{- if and (kindIs "invalid" ($limits).retention) (eq (toString ($etcd.retention | default 0)) "0") }}
+{{- $missing = append $missing "a retention" }}
+{{- end }}
+{{- with $missing }}
+{{- fail (printf "etcd.keyspaces.%s needs %s, or it can fill the disks of all teams. Nothing was changed. Write for example {quota: 128MiB, retention: 1h}; 0 means no limit, which a keyspace without that value has had" $name (join " and " .)) }}
+{{- end }}
+{{- end }}
 {{- if and (or $etcd.clientCertificates ($tls.certManager).enabled) (not $tls.enabled) }}
 {{- fail "etcd.clientCertificates and tls.certManager.enabled need tls.enabled=true" }}
 {{- end }}

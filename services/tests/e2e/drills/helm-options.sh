@@ -10,7 +10,7 @@ retag ashlar/store "$old" "$new"
 with_options() { # VALUES: those of --set, besides the options of this drill
   "$HELM" upgrade --install ashlar "$work/chart.tgz" -n "$namespace" \
     --set-string "image.registry=$REGISTRY,coordinator.tag=$(current_version coordinator)" \
-    --set etcd.keyspaces.team-a.quota=64MiB,backup.s3Secret=none,rollout.automatic=false --set "$1" \
+    --set etcd.keyspaces.team-a.quota=64MiB,etcd.keyspaces.team-a.retention=1h,backup.s3Secret=none,rollout.automatic=false --set "$1" \
     > "$work/helm.out" 2>&1 || die "helm upgrade: $(tail -3 "$work/helm.out")"
   for service in coordinator store; do kn rollout status "statefulset/$service" --timeout=600s > /dev/null; done
 }

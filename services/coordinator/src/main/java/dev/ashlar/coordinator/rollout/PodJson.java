@@ -1,10 +1,12 @@
 package dev.ashlar.coordinator.rollout;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,6 +22,13 @@ import dev.ashlar.coordinator.rollout.verdict.PodSample;
 record PodJson(JsonNode pod, String service, long nowS) {
     private static final String STOPPED_GATE = "ashlar.dev/stopped";
     private static final int EXCERPT_CHARS_MAX = 380;
+    private static final int KUBELET_LOG_BYTES_MAX = 2048;
+
+    /**
+     * Stack frames would fill the excerpt. Lines of the audit and the access log name keys and callers, and any token may
+     * read the status.
+     */
+    private static final Pattern LEFT_OUT = Pattern.compile("^\\s+(at |\\.\\.\\. )|\\b(audit|api)=");
 
     /** Every pod passes through ContainerCreating. The kubelet waits about this long before it reports a failed mount. */
     private static final long CREATION_S_MAX = 120;
@@ -111,13 +120,14 @@ record PodJson(JsonNode pod, String service, long nowS) {
         return scheduled.isTextual() && nowS - Instant.parse(scheduled.asText()).getEpochSecond() > CREATION_S_MAX;
     }
 
-    /** With the policy FallbackToLogsOnError, the message is the end of the log. Stack frames would fill the excerpt. */
+    /** With the policy FallbackToLogsOnError, the message is the end of the log. */
     private static String exit(JsonNode termination) {
-        String log = termination
-                .path("message")
-                .asText()
-                .lines()
-                .filter(line -> !line.isBlank() && !line.matches("\\s+(at |\\.\\.\\. ).*"))
+        String message = termination.path("message").asText();
+        // A line without its beginning cannot be recognized as an audit line.
+        boolean isCut = message.getBytes(StandardCharsets.UTF_8).length >= KUBELET_LOG_BYTES_MAX;
+        String log = message.lines()
+                .skip(isCut && message.lines().count() > 1 ? 1 : 0)
+                .filter(line -> !line.isBlank() && !LEFT_OUT.matcher(line).find())
                 .map(String::strip)
                 .collect(Collectors.joining(" / "));
         return reason(termination) + ", exit code "

@@ -59,6 +59,23 @@ class PodJsonTest {
         assertThat(pod.cause()).matches("Error, exit code 1, last log lines: +(😀){183} / bad value!");
     }
 
+    /** Regression: any token may read the status, and saw other teams' keys and callers there. */
+    @Test
+    void endOfTheLogHasNoLineOfTheAuditOrTheAccessLog() throws IOException {
+        String log = "x".repeat(2048) + """
+                /cut/by/the/kubelet/ deleted=3
+                INFO [ChangeAudit] audit=range_deleted token=alice client=10.0.0.7 keyspace=team-b prefix=web/ deleted=12
+                ERROR ASHLAR_ELECTION_MS=2 is too low
+                {"message":"api=http method=PUT path=/v1/kv/a token=alice client=10.0.0.7"}
+                """;
+
+        Pod pod = pod("""
+                "containerStatuses": [{"name": "store",
+                  "state": {"terminated": {"reason": "Error", "exitCode": 1, "message": %s}}}]""".formatted(JSON.writeValueAsString(log)));
+
+        assertThat(pod.cause()).isEqualTo("Error, exit code 1, last log lines: ERROR ASHLAR_ELECTION_MS=2 is too low");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "False, '',                     True,  '',      true",

@@ -38,15 +38,8 @@ final class BackupOutput {
         void write(BackupOutput backup) throws IOException;
     }
 
-    /**
-     * @param isCheckpoint whether the file is a checkpoint, which excludes nothing
-     * @param keepsDeleted whether to skip the {@link CleanCheckpoint}, whose time and space would delay a restore
-     */
-    record Form(ExcludedKeyspaces excluded, boolean isCheckpoint, boolean keepsDeleted) {
-        Form(ExcludedKeyspaces excluded, boolean isCheckpoint) {
-            this(excluded, isCheckpoint, false);
-        }
-    }
+    /** @param isCheckpoint whether the file is a checkpoint, which excludes nothing */
+    record Form(ExcludedKeyspaces excluded, boolean isCheckpoint) {}
 
     private static final Duration NO_TIME_LIMIT = Duration.ofDays(365);
 
@@ -89,7 +82,7 @@ final class BackupOutput {
             CheckpointFile.writeHeader(out, header);
         }
         try (SnapshotFiles files = state.snapshot()) {
-            if (!form.keepsDeleted() && state.reader().keyTable().isComplete()) {
+            if (state.reader().keyTable().isComplete()) {
                 manifest = CleanCheckpoint.clean(files, shard, NO_TIME_LIMIT, () -> {});
             }
             SnapshotStream.write(files, out);

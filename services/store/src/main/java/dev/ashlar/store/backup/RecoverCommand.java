@@ -73,7 +73,7 @@ public final class RecoverCommand {
                     ? List.of()
                     : arguments.sources().stream().map(Path::of).toList();
             BackupOutput.Form form = new BackupOutput.Form(
-                    arguments.excluded(), arguments.endsInCheckpoint(environment), arguments.isJob());
+                    arguments.excluded(), arguments.endsInCheckpoint(environment));
             if (arguments.isOfArchive()) {
                 new ArchiveCommand(arguments, form, out, err).run(environment);
             } else if (paths.size() == 1 && Files.isRegularFile(paths.getFirst()) && !form.isCheckpoint()) {

@@ -19,7 +19,7 @@ public record HistoryRetention(String text, long ageMs, long revisions) {
     public static final String FORMS = "an age such as 30m or 72h, a number of revisions such as 10000rev, or 0";
 
     /** A bare number is refused: etcd takes it for hours or for revisions, depending on another flag. */
-    private static final Pattern FORM = Pattern.compile("([1-9]\\d{0,8})(s|m|h|rev)");
+    private static final Pattern FORM = Pattern.compile("([1-9]\\d{0,8})(s|m|h|d|rev)");
 
     /** Empty when the text is none of the {@link #FORMS}. */
     public static Optional<HistoryRetention> of(String text) {

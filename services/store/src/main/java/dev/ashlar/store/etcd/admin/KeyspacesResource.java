@@ -223,7 +223,7 @@ public class KeyspacesResource {
             in = ParameterIn.QUERY,
             description =
                     "History to keep, such as 30m or 10000rev; 0 for all; none for the stores' setting. A new keyspace has 1h",
-            schema = @Schema(type = SchemaType.STRING, pattern = "^(0|none|[1-9][0-9]{0,8}(s|m|h|rev))$"))
+            schema = @Schema(type = SchemaType.STRING, pattern = "^(0|none|[1-9][0-9]{0,8}(s|m|h|d|rev))$"))
     @APIResponse(responseCode = "200", description = "The keyspace exists with these limits")
     @APIResponse(responseCode = "504", ref = "unknown")
     public CompletionStage<KeyspaceLimits> put(

@@ -50,12 +50,22 @@ class DeclaredRetentionTest {
         assertThat(load(directory.resolve("missing")).of(keyspace("b", "72h"))).isEqualTo(HistoryRetention.ALL);
     }
 
+    @Test
+    void anAgeMayBeInDays() throws IOException {
+        Files.writeString(directory.resolve("a"), "7d");
+
+        DeclaredRetention retention = load(directory);
+
+        assertThat(retention.of(keyspace("a", "")).ageMs()).isEqualTo(7 * 86_400_000L);
+        assertThat(retention.of(keyspace("b", "999999999d")).ageMs()).isEqualTo(999_999_999 * 86_400_000L);
+    }
+
     private static KeyspaceEntry keyspace(String name, String stored) {
         return KeyspaceEntry.newBuilder().setName(name).setRetention(stored).build();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "5", "0h", "-1h", "7d", "1h 5rev", "99999999999999999999h"})
+    @ValueSource(strings = {"", "5", "0h", "-1h", "1w", "1h 5rev", "99999999999999999999h"})
     void anInvalidFileKeepsAllHistory(String text) throws IOException {
         Files.writeString(directory.resolve("a"), text);
 

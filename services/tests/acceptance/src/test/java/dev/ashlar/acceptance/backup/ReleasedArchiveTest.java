@@ -14,6 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.ZipEntry;
@@ -218,5 +220,29 @@ class ReleasedArchiveTest {
         });
         assertThat(again.output()).doesNotContain("replayed");
         assertThat(claim.toFile().listFiles()).containsExactlyInAnyOrder(nightly.toFile(), file.toFile());
+    }
+
+    /** Regression: the Job's checkpoint stayed in the claim with the deleted values. */
+    @Test
+    void theJobCleansItsCheckpointAsTheCommandLineDoes(@TempDir Path claim) throws IOException {
+        String url = Released.read("archive-v1.zip").upload();
+        Map<String, String> environment = new HashMap<>(s3.environment());
+        environment.putAll(Map.of("ASHLAR_S3_URL", url, "ASHLAR_CHECKPOINT", "true"));
+        Path ofJob = claim.resolve("point-in-time-1.backup");
+        Path cleaned = claim.resolve("cleaned.backup");
+
+        AshlarCli.runJob(environment, "recover", "--job", "--at", "latest", ofJob).ends(0);
+        AshlarCli.runJob(environment, "recover", "--from", url, "--at", "latest", "--checkpoint", cleaned).ends(0);
+
+        assertThat(tableFiles(ofJob)).isNotEmpty().isEqualTo(tableFiles(cleaned));
+    }
+
+    /** The cleaning rewrites every table file, and so changes its name. */
+    private static List<String> tableFiles(Path checkpoint) throws IOException {
+        return Pattern.compile("\\d{6}\\.sst")
+                .matcher(Files.readString(checkpoint, StandardCharsets.ISO_8859_1))
+                .results()
+                .map(MatchResult::group)
+                .toList();
     }
 }

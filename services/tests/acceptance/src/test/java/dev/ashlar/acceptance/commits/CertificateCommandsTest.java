@@ -35,6 +35,16 @@ class CertificateCommandsTest {
         assertVerified("-verify_hostname store-0.store-headless.ashlar.svc.cluster.local");
     }
 
+    /** Regression: a name for clients outside the cluster replaced the names by which the pods reach each other. */
+    @Test
+    void givenNamesReplaceEarlierOnesButNotThoseOfTheServices() throws Exception {
+        store.ok("make-certificates saved '*.ashlar.example.com' | sh");
+
+        assertVerified("-verify_hostname team-a.ashlar.example.com");
+        assertVerified("-verify_hostname store-0.store-headless.ashlar.svc.cluster.local");
+        assertThat(store.ok("openssl x509 -noout -text -in " + SECRET + "tls.crt")).doesNotContain("kv.example.org");
+    }
+
     /** Regression: a renewal in another folder replaced the CA. */
     @Test
     void aFolderWithoutTheKeyOfTheAuthorityIsRefused() throws Exception {

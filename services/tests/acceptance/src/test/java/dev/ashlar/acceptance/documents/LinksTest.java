@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class LinksTest {
     private static final Pattern LINK =
             Pattern.compile("(?:]\\(|^\\[[^]]+]: )([^)\\s#]*)(?:#([^)\\s]*))?\\)?", Pattern.MULTILINE);
+    private static final Pattern MENTION = Pattern.compile("\\b(docs/[\\w/-]+\\.md)(?:#([\\w-]+))?");
     private static final Pattern HEADING = Pattern.compile("^#+ (.*)$", Pattern.MULTILINE);
     private static final Pattern CLASS = Pattern.compile("`((?:store|raft)/[a-z]+/[A-Z]\\w+)`");
 
@@ -32,6 +33,26 @@ class LinksTest {
             }
         }
         assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void everyPageThatAMessageOrAnAlertNamesExists() throws IOException {
+        List<Path> sources = new ArrayList<>(Repository.files("bin", ""));
+        sources.addAll(Repository.files("gitops", ""));
+        Repository.files("services", ".java").stream()
+                .filter(source -> source.toString().contains("/src/main/"))
+                .forEach(sources::add);
+        List<MatchResult> mentions = new ArrayList<>();
+        for (Path source : sources) {
+            if (Files.isRegularFile(source)) {
+                MENTION.matcher(Files.readString(source)).results().forEach(mentions::add);
+            }
+        }
+
+        assertThat(mentions).isNotEmpty().allSatisfy(mention -> assertThat(
+                        leadsSomewhere(Repository.ROOT.resolve("README.md"), mention.group(1), mention.group(2)))
+                .as(mention.group())
+                .isTrue());
     }
 
     @Test

@@ -181,7 +181,7 @@ class ChartTest {
                         etcd:
                           enabled: true
                           clientCertificates: true
-                          keyspaces: {team-a: {quota: 2GiB, rate: 1000000, retention: 1h}, team-b: {quota: 128MiB, retention: 1h}, team-c: {retention: 0}}
+                          keyspaces: {team-a: {quota: 2GiB, rate: 1000000, retention: 1h}, team-b: {quota: 128MiB, retention: 1h}, team-c: {quota: 0, retention: 0}}
                         tls: {enabled: true, certManager: {enabled: true}}
                         backup: {enabled: true, s3Secret: ashlar-s3, continuous: {enabled: true}}
                         restore: {enabled: true}
@@ -501,6 +501,9 @@ class ChartTest {
             {etcd: {keyspaces: {a: {}}}}                             | etcd.enabled=true
             {etcd: {enabled: true, keyspaces: {a: {quota: 2GB}}}}    | quota
             {etcd: {enabled: true, keyspaces: {store-headless: {}}}} | store-headless
+            {etcd: {enabled: true, keyspaces: {a: {}}}}              | etcd.keyspaces.a needs a quota and a retention
+            {etcd: {enabled: true, keyspaces: {a: {quota: 1GiB}}}}   | etcd.keyspaces.a needs a retention
+            {etcd: {enabled: true, retention: 7d, keyspaces: {a: {}}}} | etcd.keyspaces.a needs a quota,
             {etcd: {enabled: true, retention: 5}}                    | retention
             {rollout: {diskSize: 2Gi}}                               | rollout.automatic=true
             {restore: {enabled: true}}                               | backup.enabled=true
