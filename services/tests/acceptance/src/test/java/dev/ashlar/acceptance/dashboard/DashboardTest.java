@@ -184,6 +184,20 @@ class DashboardTest extends Dashboard {
         }
     }
 
+    @Test
+    void theEventsOfANewClusterAtTheSameAddressReplaceTheOldOnes() throws Exception {
+        try (SilentRelay relay = new SilentRelay(URI.create(page).getPort());
+                LocalCluster next = LocalCluster.start("dashboard-next", new ClusterSize(1, 1, 1))) {
+            browser.load(relay.url() + "/#/events");
+            browser.awaitText("2 shards, replication factor 1");
+
+            relay.redirect(next.coordinators().getFirst().ports().http());
+
+            browser.awaitText("1 shards, replication factor 1");
+            assertThat(texts("#events td[data-label=Event]")).containsOnlyOnce("cluster formed");
+        }
+    }
+
     /** A press that opens a context menu may have no {@code pointerup}. */
     @Test
     void aPressWithoutAnEndDoesNotFreezeThePage() {

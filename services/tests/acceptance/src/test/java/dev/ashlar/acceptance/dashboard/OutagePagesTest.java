@@ -124,6 +124,37 @@ class OutagePagesTest extends Dashboard {
     }
 
     @Test
+    void aDrainedStoreKeepsItsMarkWhileItHangs() {
+        open("#/cluster", "root");
+        browser.awaitText("Tolerates one store failure.");
+        browser.eval("document.getElementById('Drain-store-2').click()");
+        browser.click("Drain store-2");
+        browser.awaitText("serving, drained");
+        assertThat(texts("#transfer-0-store-2")).as("the offer to lead").isEmpty();
+
+        cluster.stores().getLast().freeze();
+        browser.awaitText("down, drained");
+        browser.click("Undrain…");
+        browser.click("Undrain store-2");
+
+        browser.awaitText("Undrain store-2: ordered.");
+    }
+
+    @Test
+    void olderEventsAreShownOnRequest() {
+        Http admin = admin(cluster.stores().getFirst());
+        for (int rate = 1; rate <= 205; rate++) {
+            admin.send("PUT", "/v1/keyspaces/busy?requests_per_s=" + rate, "").is(200);
+        }
+        open("#/events", "root");
+        browser.awaitText("These are the newest 200 events.");
+
+        browser.click("More");
+
+        browser.awaitText("cluster formed");
+    }
+
+    @Test
     void aTokenForAPrefixOpensThereAndItsEndKeepsTheEdit() throws Exception {
         Http admin = admin(cluster.stores().getFirst());
         admin.send("PUT", SHOP, "").is(200);

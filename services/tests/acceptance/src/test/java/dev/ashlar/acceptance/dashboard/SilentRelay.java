@@ -14,7 +14,7 @@ final class SilentRelay implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final ServerSocket server;
-    private final int port;
+    private volatile int port;
     private volatile boolean isSilent;
 
     SilentRelay(int port) throws IOException {
@@ -31,6 +31,11 @@ final class SilentRelay implements AutoCloseable {
         isSilent = silent;
     }
 
+    /** Leads to another port from now on. A connection to the former one ends with its next byte. */
+    void redirect(int newPort) {
+        port = newPort;
+    }
+
     /** Accepts no more connections. Each open one ends when the browser or the server closes it. */
     @Override
     public void close() throws IOException {
@@ -42,21 +47,21 @@ final class SilentRelay implements AutoCloseable {
             while (!server.isClosed()) {
                 Socket browser = server.accept();
                 Socket target = new Socket(InetAddress.getLoopbackAddress(), port);
-                Thread.ofVirtual().start(() -> pump(browser, target));
-                Thread.ofVirtual().start(() -> pump(target, browser));
+                Thread.ofVirtual().start(() -> pump(browser, target, target.getPort()));
+                Thread.ofVirtual().start(() -> pump(target, browser, target.getPort()));
             }
         } catch (IOException closed) {
             // The test has ended.
         }
     }
 
-    private void pump(Socket from, Socket to) {
+    private void pump(Socket from, Socket to, int targetPort) {
         byte[] buffer = new byte[BUFFER_BYTES];
         boolean hasLost = false;
         try (from;
                 to) {
             InputStream in = from.getInputStream();
-            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+            for (int read = in.read(buffer); read >= 0 && targetPort == port; read = in.read(buffer)) {
                 hasLost = hasLost || isSilent;
                 if (!hasLost) {
                     to.getOutputStream().write(buffer, 0, read);
