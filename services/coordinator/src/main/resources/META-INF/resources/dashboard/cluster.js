@@ -107,7 +107,7 @@ function storeRow(view, store) {
     diskUse(store),
     `holds ${store.replicas}${view.health === 'unknown' ? '' : `, leads ${led.length}`}`,
     isHeard(store) ? requests(store.load) : '',
-    isHeard(store) && store.load?.p99_ms ? `${store.load.p99_ms} ms` : '',
+    isHeard(store) && store.load?.p99_ms ? `${rate(store.load.p99_ms)} ms` : '',
     el('span', { className: 'buttons' }, ...orders),
   ];
 }

@@ -34,7 +34,8 @@ export const current = state => (state.fault ? undefined : state.value);
 
 /** The line that says why a state is not current, and how old it is. Hidden while it is current. */
 export function ageOf({ at, fault }) {
-  if (!fault) return el('p', { className: 'age', role: 'alert', hidden: true });
+  // The page asks for a token in its own words.
+  if (!fault || (fault.status === 401 && !at)) return el('p', { className: 'age', role: 'alert', hidden: true });
   const text = at
     ? `Not current: ${fault.message}. This is the state at ${clock(at)}, ${duration(Date.now() - at)} ago.`
     : fault.status === 403 ? `No access: ${fault.message}` : sentence(fault.message);

@@ -78,7 +78,8 @@ function figures(store) {
   if (!load || !isHeard(store)) return '';
   return [`${rate(load.reads_per_s + load.writes_per_s)} requests/s`,
     load.failed_per_s && `${rate(load.failed_per_s)} failed/s`,
-    load.p99_ms && `p99 ${load.p99_ms} ms`, lag && `${rate(lag)} entries behind`].filter(Boolean).join(' · ');
+    load.p99_ms && `p99 ${rate(load.p99_ms)} ms`,
+    lag && `${rate(lag)} ${lag === 1 ? 'entry' : 'entries'} behind`].filter(Boolean).join(' · ');
 }
 
 const eventRow = event => [

@@ -62,6 +62,7 @@ byId('login').onsubmit = submitted => {
 byId('forget').onclick = () => { token.set(''); location.reload(); };
 addEventListener('token-needed', needed => {
   byId('login').hidden = false;
+  if (!hasUnsaved()) byId('token').focus();
   showToken();
   if (needed.detail.reason) byId('refused').textContent = needed.detail.reason;
 });

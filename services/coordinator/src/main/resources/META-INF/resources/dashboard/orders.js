@@ -28,7 +28,7 @@ export const hasSuccessor = (view, store) =>
   view.stores.some(other => other !== store && other.replicas && mayLead(other));
 
 export const drain = (store, view) => order(`Drain ${store.name}?`, [
-  hasSuccessor(view, store) ? `Other stores take over what it leads, which is ${count(store.leaders, 'shard')}.`
+  hasSuccessor(view, store) ? `It leads ${count(store.leaders, 'shard')}. Other stores take over what it leads.`
     : 'No other store is known to serve and be undrained. Until one does, this store keeps what it leads.',
   'It keeps its replicas. Once drained, it leads nothing until it is undrained or restarted.',
 ], `Drain ${store.name}`, false, at(store, 'drain'));
