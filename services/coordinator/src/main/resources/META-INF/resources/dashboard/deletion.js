@@ -4,6 +4,7 @@ import { busy, change, DONE, NOT_DONE, tellFailure } from './change.js';
 import { count, el, question, tell } from './dom.js';
 import { names } from './entries.js';
 import { MAY_BE_FINAL } from './history.js';
+import { visible } from './text.js';
 
 /**
  * Counts the keys that begin with a prefix, which is not empty, and deletes them once this is confirmed. The deletion
@@ -50,6 +51,6 @@ async function confirmed(prefix, found, status, warning) {
   return question(`Delete ${keys}?`, [
     el('p', { className: 'failed', hidden: !warning }, warning),
     el('p', {}, `This deletes every key${keyspace ? ` of the keyspace ${keyspace}` : ''} that begins with`),
-    el('p', { className: 'key' }, prefix), el('p', {}, MAY_BE_FINAL),
+    el('p', { className: 'key' }, visible(prefix)), el('p', {}, MAY_BE_FINAL),
   ], [[false, 'Keep them'], [true, `Delete ${keys}`, 'danger']]);
 }

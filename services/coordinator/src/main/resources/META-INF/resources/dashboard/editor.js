@@ -1,7 +1,7 @@
 // The form for a value. It saves only over the version that the person has seen, and shows any other beside the edit.
 import { busy, change, DONE, isBusy, NOT_DONE, tellFailure, UNKNOWN } from './change.js';
 import { button, duration, el, question, sentence, tell } from './dom.js';
-import { forField } from './text.js';
+import { forField, visible } from './text.js';
 import { contentOf, keyPath, pane, readVersion, sameBytes } from './version.js';
 
 const TTL_MS_MIN = 1000;
@@ -114,7 +114,15 @@ export function editor({ key, name, stored, draft = stored, done, cancel = done 
     if (result.outcome === DONE) return leave(done, 'Saved.');
     if (result.outcome === UNKNOWN) doubtful.push(mine);
     else if (result.refused.status === 412) return onConflict(await readVersion(keyName()));
+    else if (result.refused.code === 'lease_not_found') return onLeaseEnded();
     return tellUnsaved(result);
+  }
+
+  function onLeaseEnded() {
+    fields.setLifetime({});
+    drawYours();
+    tellUnsaved({ outcome: NOT_DONE, refused: new Error('the lease of this key has ended. If you save again, the key '
+      + 'has no lease, and no end unless you enter one') });
   }
 
   function tellUnsaved(result) {
@@ -141,19 +149,25 @@ export function editor({ key, name, stored, draft = stored, done, cancel = done 
     // A key that has ended with its lease or its time to live must not return as a permanent one.
     if (now) fields.setLifetime(seen ? now : { lease: now.lease });
     const title = doubtful.some(isStored) ? 'Your earlier save has arrived'
-      : now && !seen ? 'This key exists already' : 'Somebody else wrote this key';
+      : !now ? 'This key is gone' : seen ? 'Somebody else wrote this key' : 'This key exists already';
     conflict.replaceChildren(el('h3', {}, title),
       el('p', {}, 'Yours is not saved. You can go on editing it below.',
         now && seen ? ' The fields that you did not change now have what is stored.' : ''),
       el('div', { className: 'both' }, pane('Yours', fields.version()), pane('Stored now', now)),
       el('div', { className: 'buttons' },
-        button('Keep what is stored', () => leave(done, 'The stored version stays.', 'plain')),
-        button('Replace it with yours', () => form.reportValidity() && save(), { className: 'danger' })));
+        button(now ? 'Keep what is stored' : 'Discard yours',
+          () => leave(done, now ? 'The stored version stays.' : '', 'plain')),
+        button(now ? 'Replace it with yours' : 'Create it again', () => form.reportValidity() && save(),
+          { className: 'danger' })));
     seen = now;
     doubtful = [];
     setUnsaved(form.isConnected || unsaved);
     showConflict(true);
     if (!form.isConnected) tell(`Save: not done. ${title}.`, 'failed');
+  }
+
+  function drawYours() {
+    if (!conflict.hidden) conflict.querySelector('.both').firstChild.replaceWith(pane('Yours', fields.version()));
   }
 
   function showConflict(isShown) {
@@ -179,7 +193,7 @@ export function editor({ key, name, stored, draft = stored, done, cancel = done 
       fields.setLifetime({});
       showConflict(false);
     }
-    if (!conflict.hidden) conflict.querySelector('.both').firstChild.replaceWith(pane('Yours', fields.version()));
+    drawYours();
   };
   form.onkeydown = pressed => {
     if (pressed.key !== 'Enter') return;
@@ -208,6 +222,7 @@ function lifetimeQuery({ lease, endsAt, ttl }) {
 async function isMeant(key, mine, seen) {
   const doubts = [];
   if (!seen && key.endsWith('/')) doubts.push(`The name ${key} ends with a slash, like a folder. Folders need no key.`);
+  if (!seen && visible(key) !== key) doubts.push(`The name has a character that is hard to see: ${visible(key)}`);
   if (/^application\/([^;]+\+)?json\s*(;|$)/i.test(mine.type) && mine.text !== null) {
     try {
       JSON.parse(mine.text);

@@ -2,7 +2,7 @@
 import { keyspace, readJson } from './api.js';
 import { button, el } from './dom.js';
 import { BREAK, pagedTable } from './paging.js';
-import { bytesOf, preview, textOf } from './text.js';
+import { bytesOf, preview, textOf, visible } from './text.js';
 import { contentOf } from './version.js';
 
 const CHANGES_SHOWN = 20;
@@ -64,7 +64,7 @@ function row({ at_ms: at, revision, event, value, content_type: type }, edit) {
   if (event !== 'put') return [time(at), `${revision}`, 'deleted', ''];
   const bytes = bytesOf(value);
   const version = { bytes, text: textOf(bytes), type: type || 'application/octet-stream' };
-  const whole = el('details', {}, el('summary', { className: 'preview' }, preview(value) || '(empty)'));
+  const whole = el('details', {}, el('summary', { className: 'preview' }, preview(value)));
   whole.addEventListener('toggle', () => whole.append(contentOf(version)), { once: true });
   return [time(at), `${revision}`, whole, button(version.text === null ? 'Restore this' : 'Edit this',
     () => edit(version), { 'aria-label': `Edit the value of revision ${revision}` })];
@@ -108,5 +108,5 @@ export function deletedKeys(prefix, wanted) {
   return section('deleted', 'Deleted keys',
     el('p', { className: 'soft' }, 'The history of a key shows which of its earlier values the cluster still has.'),
     { source, nothing: 'No deletion is remembered.', columns: ['Key', 'Deleted'],
-      row: ({ key, at_ms: at }) => [el('a', { href: `#/key/${encodeURIComponent(key)}` }, key), time(at)] });
+      row: ({ key, at_ms: at }) => [el('a', { href: `#/key/${encodeURIComponent(key)}` }, visible(key)), time(at)] });
 }

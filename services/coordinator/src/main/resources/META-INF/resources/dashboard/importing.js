@@ -5,7 +5,7 @@ import { button, count, el, question, sentence, table, tell } from './dom.js';
 import { revisionsOf } from './entries.js';
 import { itemsOf } from './lines.js';
 import { pagedTable } from './paging.js';
-import { preview, shortened } from './text.js';
+import { preview, shortened, visible } from './text.js';
 
 const FILE_BYTES_MAX = 16 << 20;
 /** A browser reads no response before it has sent its whole request, and a store stops reading while responses wait. */
@@ -22,7 +22,7 @@ const formats = prefix => [
   el('pre', { className: 'value' }, '{"key":"db/url","text":"postgres://db"}'),
   el('p', {}, 'For .env, .properties, folders, JSON arrays, and the exports of etcd and Consul, use ',
     code(`ashlar ${keyspace ? `-k ${keyspace} ` : ''}import FILE${prefix && ` --prefix ${prefix}`}`),
-    '. YAML and nested JSON also need ', code('--flatten'), '.'),
+    '. YAML and nested JSON also need ', el('code', { className: 'whole' }, '--flatten'), '.'),
 ];
 
 /** The button for an import below `folder`, and the field that it opens. `again` shows the list anew. */
@@ -32,6 +32,7 @@ export function importing(folder, status, again) {
   file.onchange = () => {
     const [chosen] = file.files;
     file.value = '';
+    tell('');
     importFile(chosen, below.value, status, again).catch(refused =>
       tellFailure('Import', { outcome: NOT_DONE, refused }));
   };
@@ -78,7 +79,8 @@ function confirmed(file, prefix, planned) {
   const list = el('div', { className: 'scrolled' });
   pagedTable(list, { columns: ['Key', 'Will be', 'Value'],
     source: () => EFFECTS.flatMap(effect => planned.filter(item => effectOf(item) === effect)).values(),
-    row: item => [item.key, el('span', { className: item.absent ? '' : 'state down' }, effectOf(item)),
+    row: item => [visible(item.key),
+      el('span', { className: item.absent ? '' : 'state down' }, effectOf(item), item.ttl ? ` for ${item.ttl}` : ''),
       el('span', { className: 'preview' }, item.value ? preview(item.value) : shortened(item.text ?? ''))] });
   const isDoubled = prefix && planned.every(item => item.key.startsWith(prefix + prefix));
   return question(`Import ${file.name}${prefix && ` below ${prefix}`}${keyspace ? ` in ${keyspace}` : ''}?`, [
@@ -136,7 +138,7 @@ async function report(file, planned, results) {
   if (done.length === planned.length) return;
   const list = el('div', { className: 'scrolled' });
   pagedTable(list, { columns: ['Key', 'Reason'], source: () => [...unknown, ...failed].values(),
-    row: item => [item.key, verdict(item).why] });
+    row: item => [visible(item.key), verdict(item).why] });
   await question(text, [list], [['', 'Close']]);
 }
 

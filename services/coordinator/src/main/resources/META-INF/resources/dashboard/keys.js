@@ -7,6 +7,7 @@ import { deletedKeys } from './history.js';
 import { importing } from './importing.js';
 import { pagedTable } from './paging.js';
 import { offerPlaces } from './places.js';
+import { visible } from './text.js';
 
 const SHOWN = 100;
 /** What a key has that was written without a type. */
@@ -60,14 +61,14 @@ export async function showKeys(part, prefix, wanted = '') {
 
 function nothing(prefix, wanted) {
   if (wanted) return `No key${prefix && ` that begins with ${prefix}`} has ${wanted} in its name.`;
-  return prefix ? `No key begins with ${prefix}` : 'There are no keys yet.';
+  return prefix ? `No key begins with ${visible(prefix)}` : 'There are no keys yet.';
 }
 
 /** `values` gets the cell for the value of a key; null for a row without one. */
 function row(prefix, entry, values) {
   const { level, key, content_type: type, revision, expires_in_ms: leftMs } = entry;
   const link = el('a', { href: `#/${level ? 'keys' : 'key'}/${encodeURIComponent(level ?? key)}`,
-    className: level ? 'level' : '' }, shortName(prefix, level ?? key));
+    className: level ? 'level' : '' }, visible(shortName(prefix, level ?? key)));
   if (level) return [link, '', '', '', ''];
   values?.set(key, el('span', { className: 'preview' }));
   return [link, ...(values ? [values.get(key)] : []), type === BYTES ? '' : type, `${revision}`,
@@ -79,7 +80,7 @@ export function levels(name) {
   const links = [el('a', { href: '#/keys/' }, keyspace ? `All keys of ${keyspace}` : 'All keys')];
   for (let slash = name.indexOf('/'), from = 0; slash >= 0; from = slash + 1, slash = name.indexOf('/', from)) {
     links.push(el('a', { href: `#/keys/${encodeURIComponent(name.slice(0, slash + 1))}` },
-      name.slice(from, slash + 1)));
+      visible(name.slice(from, slash + 1))));
   }
   if (keyspace) links.push(el('a', { href: pageIn('', '#/keys/'), className: 'leave' }, 'Leave this keyspace'));
   return el('nav', { className: 'levels', 'aria-label': 'Levels' }, ...links);

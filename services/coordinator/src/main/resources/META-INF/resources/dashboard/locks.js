@@ -4,6 +4,7 @@ import { change, DONE, NOT_DONE, tellFailure } from './change.js';
 import { button, duration, el, go, question, table, tell } from './dom.js';
 import { drawState, follow } from './fresh.js';
 import { offerPlaces } from './places.js';
+import { visible } from './text.js';
 
 /** The most that a store lists. */
 const SHOWN = 1000;
@@ -42,13 +43,13 @@ function held({ items, more }, prefix) {
   ];
 }
 
-const row = lock => [el('span', { className: 'key' }, lock.name), lock.owner, `${lock.fencing_token}`,
+const row = lock => [el('span', { className: 'key' }, visible(lock.name)), lock.owner, `${lock.fencing_token}`,
   duration(lock.expires_in_ms),
   button('Release…', () => release(lock).catch(refused => tell(refused.message, 'failed')),
     { id: `release-${lock.name}`, className: 'danger', 'aria-label': `Release ${lock.name}` })];
 
 async function release({ name, owner, fencing_token: fence }) {
-  if (!await question(`Release the lock ${name}?`, [
+  if (!await question(`Release the lock ${visible(name)}?`, [
     el('p', {}, `${owner} holds it, and may keep working as if it still did. Others can take the lock at once. `
       + 'A command that runs under it by “ashlar lock” is ended.'),
     el('p', {}, `Writes with its fencing token ${fence} are refused from then on; others are not.`),

@@ -1,6 +1,13 @@
-// Values as text: in a table, in a text field, and back to what is stored.
+// Names and values as text: in a table, in a text field, and back to what is stored.
 
 const PREVIEW_CHARS = 60;
+
+/**
+ * The name of a key or lock, so that it looks like no other. A space that is not between two words becomes ␣, and any
+ * other invisible character its code.
+ */
+export const visible = name => name.replace(/(?<![^/ ]) | (?![^/ ])/g, '␣').replace(/(?! )[\p{Cc}\p{Cf}\p{Z}]/gu,
+  char => `‹U+${char.codePointAt(0).toString(16).toUpperCase().padStart(4, '0')}›`);
 
 /** The text of a value; null when the value is binary: no UTF-8, or with control characters. */
 export function textOf(bytes) {
@@ -19,7 +26,7 @@ export const bytesOf = base64 => Uint8Array.from(atob(base64), char => char.char
 /** The beginning of a value in base64, as one line. */
 export function preview(base64) {
   const text = textOf(bytesOf(base64));
-  return text === null ? '(binary)' : shortened(text);
+  return text === null ? '(binary)' : shortened(text) || (text ? '(blank)' : '(empty)');
 }
 
 /** The beginning of a text, as one line. */

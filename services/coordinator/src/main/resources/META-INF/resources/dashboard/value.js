@@ -6,6 +6,7 @@ import { editor } from './editor.js';
 import { ageOf, follow } from './fresh.js';
 import { historyOf, MAY_BE_FINAL } from './history.js';
 import { levels } from './keys.js';
+import { visible } from './text.js';
 import { about, contentOf, keyPath, pane, readVersion } from './version.js';
 
 const LOOK_EVERY_MS = 1000;
@@ -16,7 +17,7 @@ export async function showKey(part, key) {
     tell(message, tone);
   };
   const shown = el('div', {}, el('p', { className: 'soft', role: 'status' }, 'reading…'));
-  part.replaceChildren(levels(key), el('h2', { className: 'key' }, key), shown);
+  part.replaceChildren(levels(key), el('h2', { className: 'key' }, visible(key)), shown);
   let stored;
   try {
     stored = await readVersion(key);
@@ -69,8 +70,8 @@ export function showNewKey(part, prefix) {
 
 async function remove(key, seen, done) {
   let title = 'Delete this key?';
-  let shown = [el('p', { className: 'key' }, key),
-    el('p', {}, keyspace ? `It is in the keyspace ${keyspace}. ` : '', MAY_BE_FINAL)];
+  const name = el('p', { className: 'key' }, visible(key));
+  let shown = [name, el('p', {}, keyspace ? `It is in the keyspace ${keyspace}. ` : '', MAY_BE_FINAL)];
   while (await question(title, shown, [[false, 'Keep it'], [true, 'Delete it', 'danger']])) {
     const result = await change('Deleting…', keyPath(key), { method: 'DELETE', headers: { 'If-Match': seen.etag } });
     if (result.outcome === DONE) return done('Deleted.');
@@ -85,8 +86,7 @@ async function remove(key, seen, done) {
     }
     if (!now) return done('The key was gone already.', 'plain');
     title = 'Somebody else wrote this key. Delete it anyway?';
-    shown = [el('p', { className: 'key' }, key),
-      el('div', { className: 'both' }, pane('When you read it', seen), pane('Stored now', now))];
+    shown = [name, el('div', { className: 'both' }, pane('When you read it', seen), pane('Stored now', now))];
     seen = now;
   }
   return undefined;

@@ -91,6 +91,29 @@ class KeyPageTest extends Dashboard {
         browser.click("Leave this keyspace");
     }
 
+    @Test
+    void anEditOutlivesTheLeaseOfItsKey() {
+        String keyspace = SHARED.keyspace();
+        String team = "/v1/keyspaces/" + keyspace;
+        String lease = grant(store(), team);
+        store().send("PUT", team + "/kv/leader?lease=" + lease, "one").is(201);
+        browser.load(page + "?keyspace=" + keyspace + "#/key/leader");
+        browser.click("Edit");
+        browser.type("text", "edited");
+
+        store().send("DELETE", team + "/leases/" + lease, "").is(204);
+        browser.click("Save");
+        browser.awaitText("This key is gone");
+        browser.click("Create it again");
+        browser.awaitText("Save: not done. The lease of this key has ended.");
+        store().send("GET", team + "/kv/leader", "").is(404);
+        browser.type("ttl", "2h");
+        browser.click("Create it again");
+
+        browser.awaitText("Ends in 120m.");
+        assertThat(store().send("GET", team + "/kv/leader", "").body()).isEqualTo("edited");
+    }
+
     private static String grant(Http store, String keyspace) {
         return store.send("POST", keyspace + "/leases", "{\"ttl\":\"1h\"}")
                 .is(201)
@@ -283,6 +306,25 @@ class KeyPageTest extends Dashboard {
         browser.load(page + "#/key/odd%2Fbytes");
         browser.awaitText("This is not text, but 5 bytes of image/png");
         browser.awaitText("00 01 50 4e 47");
+    }
+
+    @Test
+    void namesThatDifferByInvisibleCharactersLookDifferent() throws Exception {
+        for (String name : List.of(" ", "a  b", "a b", "url", "url\n", "url\u200b")) {
+            put("blank/" + name, "x");
+        }
+
+        browser.load(page + "#/new/blank%2F");
+        browser.type("name", "blank/url ");
+        browser.click("Save");
+        browser.awaitText("The name has a character that is hard to see: blank/url␣");
+        browser.click("Save anyway");
+        browser.awaitText("Saved.");
+        browser.click("blank/");
+        browser.awaitText("Read at");
+
+        assertThat(texts("#keys a")).containsExactly("␣", "a␣␣b", "a b", "url", "url‹U+000A›", "url␣", "url‹U+200B›");
+        assertThat(get("blank/url ").statusCode()).isEqualTo(200);
     }
 
     @Test

@@ -258,6 +258,7 @@ class KeysPageTest extends Dashboard {
                 "good.jsonl",
                 "i => `{\"op\":\"put\",\"key\":\"${i}\",\"text\":\"value ${i}\",\"ttl\":\"1h\"}\\n`",
                 20_000);
+        browser.awaitText("created for 1h");
         browser.click("Import");
         browser.awaitText("Import of good.jsonl: 20,000 keys created.");
         browser.awaitText("value 10");
