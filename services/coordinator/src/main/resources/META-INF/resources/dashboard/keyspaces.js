@@ -110,7 +110,7 @@ const row = (keyspace, isLoadKnown) => [
   size(keyspace.bytes),
   keyspace.quota_bytes
     ? alarm(keyspace.full, `${size(keyspace.quota_bytes)}, ${Math.floor(100 * quotaUsed(keyspace))} % used`) : 'none',
-  isLoadKnown ? rate(keyspace.requests) : 'unknown',
+  isLoadKnown ? `${rate(keyspace.requests)}${keyspace.name === 'default' ? ', without /v1/kv' : ''}` : 'unknown',
   isLoadKnown ? alarm(keyspace.refused > 0, rate(keyspace.refused)) : 'unknown',
   keyspace.requests_per_s ? `${rate(keyspace.requests_per_s)} at each store` : 'none',
   keyspace.retention === '0' ? 'all history' : keyspace.retention ?? '',

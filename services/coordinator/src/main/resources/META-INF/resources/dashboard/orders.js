@@ -28,8 +28,10 @@ export const hasSuccessor = (view, store) =>
   view.stores.some(other => other !== store && other.replicas && mayLead(other));
 
 export const drain = (store, view) => order(`Drain ${store.name}?`, [
-  hasSuccessor(view, store) ? `It leads ${count(store.leaders, 'shard')}. Other stores take over what it leads.`
-    : 'No other store is known to serve and be undrained. Until one does, this store keeps what it leads.',
+  !hasSuccessor(view, store)
+    ? 'No other store is known to serve and be undrained. Until one does, this store keeps what it leads.'
+    : store.leaders ? `Other stores take over the ${count(store.leaders, 'shard')} that it leads.`
+      : 'It leads no shard now.',
   'It keeps its replicas. Once drained, it leads nothing until it is undrained or restarted.',
 ], `Drain ${store.name}`, false, at(store, 'drain'));
 

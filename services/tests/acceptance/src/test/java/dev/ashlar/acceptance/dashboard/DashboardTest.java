@@ -136,6 +136,7 @@ class DashboardTest extends Dashboard {
         browser.awaitText("1.0 MiB, 0 % used");
         assertThat(texts("#keyspaces td"))
                 .contains("default", "none", "team-a", "500 at each store", "all history", "ready");
+        browser.awaitText(", without /v1/kv");
         assertThat(texts("nav [aria-current]")).containsExactly("Keyspaces");
         store().send("PUT", "/v1/keyspaces/throttled?requests_per_s=1", "").is(200);
         browser.eval("(order => { order.value = 'Refused requests'; order.onchange(); })"

@@ -196,7 +196,7 @@ class OutagePagesTest extends Dashboard {
 
     private void open(String address, String token) {
         browser.load(page + "#/events");
-        browser.awaitText("Events that contain");
+        browser.awaitTrue("location.hash === '#/events'");
         browser.eval("sessionStorage.clear()");
         browser.load(page + address);
         browser.awaitText("This cluster asks for a token.");
