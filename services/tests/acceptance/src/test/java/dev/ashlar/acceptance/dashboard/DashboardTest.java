@@ -136,6 +136,7 @@ class DashboardTest extends Dashboard {
         browser.awaitText("1.0 MiB, 0 % used");
         assertThat(texts("#keyspaces td"))
                 .contains("default", "none", "team-a", "500 at each store", "all history", "ready");
+        browser.awaitText(", without /v1/kv");
         assertThat(texts("nav [aria-current]")).containsExactly("Keyspaces");
         store().send("PUT", "/v1/keyspaces/throttled?requests_per_s=1", "").is(200);
         browser.eval("(order => { order.value = 'Refused requests'; order.onchange(); })"
@@ -181,6 +182,20 @@ class DashboardTest extends Dashboard {
 
             relay.setSilent(false);
             browser.awaitText("Another failure loses the quorum.");
+        }
+    }
+
+    @Test
+    void theEventsOfANewClusterAtTheSameAddressReplaceTheOldOnes() throws Exception {
+        try (SilentRelay relay = new SilentRelay(URI.create(page).getPort());
+                LocalCluster next = LocalCluster.start("dashboard-next", new ClusterSize(1, 1, 1))) {
+            browser.load(relay.url() + "/#/events");
+            browser.awaitText("2 shards, replication factor 1");
+
+            relay.redirect(next.coordinators().getFirst().ports().http());
+
+            browser.awaitText("1 shards, replication factor 1");
+            assertThat(texts("#events td[data-label=Event]")).containsOnlyOnce("cluster formed");
         }
     }
 
