@@ -2,10 +2,13 @@ package dev.ashlar.store.watch;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -84,6 +87,9 @@ public class Feed {
     private final AtomicBoolean signalled = new AtomicBoolean();
     private final AtomicInteger watchers = new AtomicInteger();
     private final WatchGroups groups = new WatchGroups();
+    /** The groups that have something to deliver, so that a turn visits no other group. */
+    private final Set<WatchGroup> due = new LinkedHashSet<>();
+
     private final Map<String, List<Listener>> keyListeners = new HashMap<>();
     private final Map<String, List<Listener>> lockListeners = new HashMap<>();
     private final List<Listener> unready = new ArrayList<>();
@@ -363,6 +369,7 @@ public class Feed {
             if (!group.filter().wants(shard, event)) {
                 continue;
             }
+            due.add(group);
             if (turnBytes >= TURN_BYTES_MAX) {
                 group.overflow();
                 continue;
@@ -388,13 +395,14 @@ public class Feed {
 
     private void deliver(long[] before) {
         turnBytes = 0;
-        for (WatchGroup group : groups.all()) {
+        for (Iterator<WatchGroup> each = due.iterator(); each.hasNext(); each.remove()) {
+            WatchGroup group = each.next();
             for (Subscription behind : group.deliver(CatchUp.UNSENT_BYTES_MAX, unsent)) {
                 behind.position = before.clone();
                 catchUp.add(behind);
             }
+            groups.removeIfEmpty(group);
         }
-        groups.removeEmpty();
     }
 
     private void join(Subscription caughtUp) {
@@ -417,6 +425,7 @@ public class Feed {
             if (group.filter().concerns(shard)) {
                 group.all().forEach(member -> CatchUp.compacted(member, shard));
                 group.sweep();
+                due.add(group);
             }
         }
         keyListeners.values().forEach(list -> list.forEach(Listener::wake));
@@ -427,6 +436,7 @@ public class Feed {
         String cursor = cursor(tailer.positions());
         for (WatchGroup group : groups.all()) {
             group.filter().encoding().progress(group.batch(), cursor);
+            due.add(group);
         }
         deliver(tailer.positions());
         catchUp.heartbeat();
@@ -450,6 +460,7 @@ public class Feed {
                 .flatMap(group -> group.all().stream())
                 .forEach(member -> member.finish(() -> member.sink.end(why)));
         groups.clear();
+        due.clear();
         catchUp.end(-1, why);
     }
 

@@ -47,12 +47,15 @@ final class WatchGroups {
     }
 
     void removeEmpty() {
-        all().stream().filter(group -> group.size() == 0).toList().forEach(this::remove);
+        List.copyOf(all()).forEach(this::removeIfEmpty);
     }
 
-    private void remove(WatchGroup group) {
+    /** Does nothing for a group that was removed before. */
+    void removeIfEmpty(WatchGroup group) {
+        if (group.size() > 0 || !byFilter.remove(group.filter(), group)) {
+            return;
+        }
         String text = group.filter().text();
-        byFilter.remove(group.filter());
         Map<String, List<WatchGroup>> sameLength = byText.get(text.length());
         sameLength.get(text).remove(group);
         sameLength.remove(text, List.of());
