@@ -72,8 +72,8 @@ public final class RecoverCommand {
             List<Path> paths = arguments.isOfArchive()
                     ? List.of()
                     : arguments.sources().stream().map(Path::of).toList();
-            BackupOutput.Form form = new BackupOutput.Form(
-                    arguments.excluded(), arguments.endsInCheckpoint(environment));
+            BackupOutput.Form form =
+                    new BackupOutput.Form(arguments.excluded(), arguments.endsInCheckpoint(environment));
             if (arguments.isOfArchive()) {
                 new ArchiveCommand(arguments, form, out, err).run(environment);
             } else if (paths.size() == 1 && Files.isRegularFile(paths.getFirst()) && !form.isCheckpoint()) {

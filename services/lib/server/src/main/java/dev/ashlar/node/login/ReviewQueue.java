@@ -59,8 +59,10 @@ final class ReviewQueue implements AutoCloseable {
         }
     }
 
+    /** Interrupts the reviews and waits for their end, so that no result is saved afterwards. */
     @Override
     public void close() {
         threads.shutdownNow();
+        threads.close();
     }
 }

@@ -231,8 +231,10 @@ final class SigningKeys implements AutoCloseable {
                         + " cannot be fetched, so only tokens with known keys work: " + why);
     }
 
+    /** Interrupts a fetch and waits for its end, so that no keys are saved afterwards. */
     @Override
     public void close() {
         thread.shutdownNow();
+        thread.close();
     }
 }

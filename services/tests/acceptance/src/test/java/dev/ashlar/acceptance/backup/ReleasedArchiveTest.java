@@ -231,8 +231,10 @@ class ReleasedArchiveTest {
         Path ofJob = claim.resolve("point-in-time-1.backup");
         Path cleaned = claim.resolve("cleaned.backup");
 
-        AshlarCli.runJob(environment, "recover", "--job", "--at", "latest", ofJob).ends(0);
-        AshlarCli.runJob(environment, "recover", "--from", url, "--at", "latest", "--checkpoint", cleaned).ends(0);
+        AshlarCli.runJob(environment, "recover", "--job", "--at", "latest", ofJob)
+                .ends(0);
+        AshlarCli.runJob(environment, "recover", "--from", url, "--at", "latest", "--checkpoint", cleaned)
+                .ends(0);
 
         assertThat(tableFiles(ofJob)).isNotEmpty().isEqualTo(tableFiles(cleaned));
     }

@@ -42,7 +42,8 @@ class CertificateCommandsTest {
 
         assertVerified("-verify_hostname team-a.ashlar.example.com");
         assertVerified("-verify_hostname store-0.store-headless.ashlar.svc.cluster.local");
-        assertThat(store.ok("openssl x509 -noout -text -in " + SECRET + "tls.crt")).doesNotContain("kv.example.org");
+        assertThat(store.ok("openssl x509 -noout -text -in " + SECRET + "tls.crt"))
+                .doesNotContain("kv.example.org");
     }
 
     /** Regression: a renewal in another folder replaced the CA. */
