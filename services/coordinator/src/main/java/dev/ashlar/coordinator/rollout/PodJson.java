@@ -123,10 +123,10 @@ record PodJson(JsonNode pod, String service, long nowS) {
     /** With the policy FallbackToLogsOnError, the message is the end of the log. */
     private static String exit(JsonNode termination) {
         String message = termination.path("message").asText();
-        // A line without its beginning cannot be recognized as an audit line.
+        // The kubelet cuts off the beginning of a long log, and the rest of an audit line shows only by its fields.
         boolean isCut = message.getBytes(StandardCharsets.UTF_8).length >= KUBELET_LOG_BYTES_MAX;
         String log = message.lines()
-                .skip(isCut && message.lines().count() > 1 ? 1 : 0)
+                .skip(isCut && message.lines().findFirst().orElseThrow().contains("=") ? 1 : 0)
                 .filter(line -> !line.isBlank() && !LEFT_OUT.matcher(line).find())
                 .map(String::strip)
                 .collect(Collectors.joining(" / "));
