@@ -5,7 +5,7 @@ import { current, follow } from './fresh.js';
 import { readJournal } from './journal.js';
 import { keyspaceProblems, readKeyspaces } from './keyspaces.js';
 import { decommission, drain, finalize, hasSuccessor, mayLead, transfer, undrain } from './orders.js';
-import { diskUse, drawView, intentOf, isHeard, rate, roleOf, showView, stateOf } from './view.js';
+import { currentView, diskUse, drawView, intentOf, isHeard, rate, roleOf, showView, stateOf } from './view.js';
 
 const LOOK_EVERY_MS = 3000;
 const NEWEST = /nothing to do$/;
@@ -33,6 +33,7 @@ function lastBackup({ value, fault }) {
   if (fault) return `The last backup is not known: ${fault.message}`;
   if (!value) return 'reading…';
   const backup = value.events.find(isBackup);
+  if (!backup && !currentView()?.cluster_id) return 'The last backup is not known.';
   return backup ? `Last backup: ${new Date(backup.at_ms).toLocaleString()}, ${backup.reason}.`
     : el('span', { className: 'state down' }, 'No backup is recorded in the events.');
 }

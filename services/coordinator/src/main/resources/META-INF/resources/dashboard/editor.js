@@ -1,10 +1,13 @@
 // The form for a value. It saves only over the version that the person has seen, and shows any other beside the edit.
 import { busy, change, DONE, isBusy, NOT_DONE, tellFailure, UNKNOWN } from './change.js';
 import { button, duration, el, question, sentence, tell } from './dom.js';
+import { ttlMs } from './lines.js';
 import { forField, visible } from './text.js';
 import { contentOf, keyPath, pane, readVersion, sameBytes } from './version.js';
 
 const TTL_MS_MIN = 1000;
+/** A save is applied within this time before or after its last attempt has ended. */
+const ARRIVAL_MS_MAX = 60_000;
 const EMPTY = { bytes: new Uint8Array(), text: '', type: 'text/plain' };
 
 let unsaved = false;
@@ -84,7 +87,7 @@ export function editor({ key, name, stored, draft = stored, done, cancel = done 
   fields.setLifetime(stored ?? {});
   /** The version that a save replaces. */
   let seen = stored;
-  /** What was sent with an unknown outcome. */
+  /** What was sent with an unknown outcome, each with the time `dueAt` at which that version would end. */
   let doubtful = [];
   const conflict = el('section', { id: 'conflict', hidden: true, tabIndex: -1, role: 'alert' });
   const saveButton = el('button', { className: 'main', id: 'save' }, 'Save');
@@ -112,7 +115,7 @@ export function editor({ key, name, stored, draft = stored, done, cancel = done 
       method: 'PUT', body: mine.bytes, once: Boolean(mine.lease),
       headers: { 'Content-Type': mine.type, ...seen ? { 'If-Match': seen.etag } : { 'If-None-Match': '*' } } });
     if (result.outcome === DONE) return leave(done, 'Saved.');
-    if (result.outcome === UNKNOWN) doubtful.push(mine);
+    if (result.outcome === UNKNOWN) doubtful.push({ ...mine, dueAt: mine.endsAt || Date.now() + ttlMs(mine.ttl) });
     else if (result.refused.status === 412) return onConflict(await readVersion(keyName()));
     else if (result.refused.code === 'lease_not_found') return onLeaseEnded();
     return tellUnsaved(result);
@@ -137,14 +140,17 @@ export function editor({ key, name, stored, draft = stored, done, cancel = done 
   function onConflict(now) {
     const mine = fields.version();
     const isStored = sent => now && sameBytes(sent, now) && (sent.lease ? sent.lease === now.lease
-      : sent.type === now.type && Boolean(sent.ttl || sent.endsAt) === Boolean(now.endsAt));
+      : sent.type === now.type && Boolean(sent.ttl || sent.endsAt) === Boolean(now.endsAt)
+        && (!sent.dueAt || Math.abs(now.endsAt - sent.dueAt) < ARRIVAL_MS_MAX));
     if (doubtful.some(sent => isStored(sent) && sent.ttl === mine.ttl) && isStored(mine)) {
       leave(done, 'Saved.');
       return;
     }
     if (now && seen) {
-      if (sameBytes(mine, seen)) fields.setValue(now);
-      if (mine.type === seen.type) fields.setType(now);
+      // A field that was changed, sent and changed back is still the person's own.
+      const edits = [mine, ...doubtful];
+      if (edits.every(edit => sameBytes(edit, seen))) fields.setValue(now);
+      if (edits.every(edit => edit.type === seen.type)) fields.setType(now);
     }
     // A key that has ended with its lease or its time to live must not return as a permanent one.
     if (now) fields.setLifetime(seen ? now : { lease: now.lease });

@@ -21,13 +21,15 @@ export function showEvents(part) {
     shown += PAGE;
     draw();
   };
+  const none = () => !currentView()?.cluster_id ? 'The events are not known.'
+    : field.value ? `No event contains ${field.value}` : 'There are no events.';
   const draw = () => drawState(list, journal, ({ events, older }) => {
     const found = matching(events);
     return [
       el('p', { className: 'soft' }, currentView()?.authoritative ? 'New events appear as they happen.'
         : 'No leading coordinator is known to respond, so new events may be missing.'),
       found.length ? table(['Time', 'Event', 'Where', 'Reason'], found.slice(0, shown).map(row))
-        : el('p', {}, older ? 'searching…' : field.value ? `No event contains ${field.value}` : 'There are no events.'),
+        : el('p', {}, older ? 'searching…' : none()),
       el('div', { className: 'end', hidden: !found.length || (found.length <= shown && !older) },
         button('More', more, { id: 'more' }),
         el('p', { className: 'soft' }, `These are the newest ${count(Math.min(shown, found.length), 'event')}.`)),

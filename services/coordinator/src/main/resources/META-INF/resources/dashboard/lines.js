@@ -83,10 +83,14 @@ function fieldFault({ op, key, text, value, content_type: type, ttl }, prefix) {
   return ttl === undefined || isTtl(ttl) ? '' : 'ttl must be a time from 1s to 365d, such as 30s or 12h';
 }
 
-function isTtl(text) {
+/** The milliseconds of a time such as `30s`; NaN for any other text. */
+export function ttlMs(text) {
   const [, number, unit] = /^(\d+)(ms|s|m|h|d)$/.exec(text) ?? [];
-  const ms = number * UNIT_MS[unit];
-  return ms >= TTL_MS_MIN && ms <= TTL_MS_MAX;
+  return number * UNIT_MS[unit];
+}
+
+function isTtl(text) {
+  return ttlMs(text) >= TTL_MS_MIN && ttlMs(text) <= TTL_MS_MAX;
 }
 
 /** Whether a text is exactly what an encoder of base64 writes. */

@@ -2,12 +2,21 @@
 import { parsed, textIn } from './api.js';
 import { change, DONE, tellFailure } from './change.js';
 import { count, el, question, tell } from './dom.js';
-import { intentOf } from './view.js';
+import { currentView, intentOf } from './view.js';
 
-/** An order names the state that is wanted, so it needs neither a condition nor an idempotency key. */
+const decommissioned = () =>
+  currentView()?.stores.filter(store => intentOf(store) === 'decommission').map(store => store.name);
+
+/** An order names the state that is wanted, so it needs no idempotency key. */
 async function order(title, effects, action, danger, path, body) {
   const content = effects.map(effect => el('p', {}, effect));
+  const before = decommissioned();
   if (!await question(title, content, [[false, 'Cancel'], [true, action, danger ? 'danger' : 'main']])) return;
+  const meanwhile = before && decommissioned()?.find(name => !before.includes(name));
+  if (meanwhile) {
+    tell(`${action}: not done. Somebody has decommissioned ${meanwhile} meanwhile. Check, and order it again.`, 'failed');
+    return;
+  }
   const result = await change(`${action}…`, path, { method: 'POST', once: true,
     ...(body && { body: JSON.stringify(body), headers: { 'Content-Type': 'application/json' } }) });
   if (result.outcome !== DONE) {

@@ -293,6 +293,19 @@ class DashboardTest extends Dashboard {
     }
 
     @Test
+    void anOrderDoesNotEndADecommissionThatBeganDuringItsQuestion() {
+        browser.load(page);
+        browser.click("Drain…");
+        changeCluster("view.stores[0].intent = 'decommission'");
+        browser.awaitText("decommissioning");
+
+        browser.click("Drain store-0");
+
+        browser.awaitText("not done. Somebody has decommissioned store-0 meanwhile.");
+        assertThat(requests("/drain")).isEmpty();
+    }
+
+    @Test
     void picturesForTheEye() throws Exception {
         put("app/db/url", "postgres://db");
         put("app/flags", "{\n  \"dark\": true\n}", "application/json");

@@ -416,10 +416,7 @@ class KeyPageTest extends Dashboard {
         browser.click("Edit");
         browser.type("text", "third");
         browser.loseResponses("PUT", 3);
-        withShortDeadlines(() -> {
-            browser.click("Save");
-            browser.awaitText("Save: the outcome is unknown");
-        });
+        saveWithUnknownOutcome();
         browser.awaitTrue("window.lostResponses === 4");
         browser.eval("(real => { window.fetch = async (path, options) => {"
                 + " if (options.method !== 'PUT') return real(path, options);"
@@ -431,6 +428,52 @@ class KeyPageTest extends Dashboard {
         browser.awaitText("Saved.");
         assertThat(stored("clicked")).isEqualTo("third");
         assertThat(store().get("/v1/history?key=clicked").path("items")).hasSize(3);
+    }
+
+    @Test
+    void aSaveOfUnknownOutcomeCanBeUndone() throws Exception {
+        put("undone", "first");
+        browser.load(page + "#/key/undone");
+        browser.click("Edit");
+        browser.type("text", "second");
+        browser.loseResponses("PUT", 3);
+        saveWithUnknownOutcome();
+        browser.awaitTrue("window.lostResponses === 3");
+
+        browser.type("text", "first");
+        browser.click("Save");
+        browser.awaitText("Your earlier save has arrived");
+        browser.click("Replace it with yours");
+
+        browser.awaitText("Saved.");
+        assertThat(stored("undone")).isEqualTo("first");
+    }
+
+    @Test
+    void theSameValueWithAnotherEndIsNotTheSaveOfUnknownOutcome() throws Exception {
+        put("prolonged", "same", "text/plain", "?ttl=1h");
+        browser.load(page + "#/key/prolonged");
+        browser.click("Edit");
+        browser.type("ttl", "30d");
+        browser.eval("window.real = fetch; window.fetch = (path, options) =>"
+                + " options.method === 'PUT' ? Promise.reject(new TypeError('lost')) : real(path, options); 0");
+        saveWithUnknownOutcome();
+        browser.eval("window.fetch = real; 0");
+        put("prolonged", "same", "text/plain", "?ttl=1h");
+
+        browser.click("Save");
+        browser.awaitText("Somebody else wrote this key");
+        browser.click("Replace it with yours");
+
+        browser.awaitText("Saved.");
+        assertThat(leftMs("prolonged")).isGreaterThan(29 * 86_400_000L);
+    }
+
+    private void saveWithUnknownOutcome() {
+        withShortDeadlines(() -> {
+            browser.click("Save");
+            browser.awaitText("Save: the outcome is unknown");
+        });
     }
 
     @Test
