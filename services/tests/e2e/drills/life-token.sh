@@ -20,6 +20,7 @@ serve_outside() {
   team=$(service_url)/v1/keyspaces/team-a
   sed -n '/^### Clients outside the cluster/,/^### /p' docs/operations/overlay.md > "$guide"
   [[ $(http PUT "$team") == 200* ]] || die "the keyspace was not created"
+  # shellcheck disable=SC2016 # the backticks end a block of the guide
   sed -n '/^apiVersion/,/^```/{/^```/!p}' "$guide" | not_empty Service > "$(overlay_file outside.yaml)"
   kustomize_edit add resource outside.yaml
   push "Serve clients outside the cluster"
