@@ -92,10 +92,6 @@ final class Browser implements AutoCloseable {
         browser.send("Page.enable", Map.of());
         browser.send("Runtime.enable", Map.of());
         browser.send("Log.enable", Map.of());
-        // After a test has failed with unsaved text, the browser's question would block all later tests.
-        browser.send(
-                "Page.addScriptToEvaluateOnNewDocument",
-                Map.of("source", "addEventListener('beforeunload', leaving => leaving.stopImmediatePropagation())"));
         return Optional.of(browser);
     }
 
