@@ -451,22 +451,22 @@ class KeyPageTest extends Dashboard {
 
     @Test
     void theSameValueWithAnotherEndIsNotTheSaveOfUnknownOutcome() throws Exception {
-        put("prolonged", "same", "text/plain", "?ttl=1h");
-        browser.load(page + "#/key/prolonged");
+        put("longer-ttl", "same", "text/plain", "?ttl=1h");
+        browser.load(page + "#/key/longer-ttl");
         browser.click("Edit");
         browser.type("ttl", "30d");
         browser.eval("window.real = fetch; window.fetch = (path, options) =>"
                 + " options.method === 'PUT' ? Promise.reject(new TypeError('lost')) : real(path, options); 0");
         saveWithUnknownOutcome();
         browser.eval("window.fetch = real; 0");
-        put("prolonged", "same", "text/plain", "?ttl=1h");
+        put("longer-ttl", "same", "text/plain", "?ttl=1h");
 
         browser.click("Save");
         browser.awaitText("Somebody else wrote this key");
         browser.click("Replace it with yours");
 
         browser.awaitText("Saved.");
-        assertThat(leftMs("prolonged")).isGreaterThan(29 * 86_400_000L);
+        assertThat(leftMs("longer-ttl")).isGreaterThan(29 * 86_400_000L);
     }
 
     private void saveWithUnknownOutcome() {
