@@ -54,6 +54,9 @@ final class ConnectionBudget {
 
     private static final long LOG_EVERY_NANOS = 60_000_000_000L;
 
+    /** Share of the limit of connections below which the alarm ends, in percent. */
+    private static final int ALARM_ENDS_PERCENT = 90;
+
     /** An incoming connection, with the properties needed to decide whether to admit or evict it. */
     interface Connection {
         int port();
@@ -80,6 +83,7 @@ final class ConnectionBudget {
     private long connectionsMax = Integer.MAX_VALUE;
     private long measuredNanos;
     private long loggedNanos;
+    private boolean isAlarmed;
 
     ConnectionBudget(Supplier<Optional<Descriptors>> meter, LongSupplier clock) {
         this.meter = meter;
@@ -130,10 +134,20 @@ final class ConnectionBudget {
         closing.remove(connection);
     }
 
-    /** Whether incoming connections have used all file descriptors except those reserved for the process's own use. */
-    synchronized boolean isExhausted() {
+    /**
+     * Whether incoming connections have reached their limit of file descriptors, and are still near it. The limit moves
+     * with the process's own files, so a leak that has reached it may be just below it at the next heartbeat.
+     */
+    synchronized boolean isAlarmed() {
+        return isExhausted() || isAlarmed;
+    }
+
+    /** Whether only the reserved descriptors are left. Raises or ends the alarm. */
+    private boolean isExhausted() {
         measureIfDue();
-        return connections >= connectionsMax;
+        boolean isExhausted = connections >= connectionsMax;
+        isAlarmed = isExhausted || (isAlarmed && connections >= connectionsMax / 100.0 * ALARM_ENDS_PERCENT);
+        return isExhausted;
     }
 
     synchronized Descriptors descriptors() {

@@ -94,7 +94,7 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
 
     /** Whether connections have used up their share of the file descriptors, so that new ones may be refused. */
     public static boolean descriptorsLow() {
-        return budget().isExhausted();
+        return budget().isAlarmed();
     }
 
     /**

@@ -79,12 +79,32 @@ class ConnectionBudgetTest {
     @Test
     void theAlarmEndsWithTheLeak() {
         leak();
-        assertThat(budget.isExhausted()).isTrue();
+        assertThat(budget.isAlarmed()).isTrue();
 
         open.forEach(budget::closed);
         open.clear();
 
-        assertThat(budget.isExhausted()).isFalse();
+        assertThat(budget.isAlarmed()).isFalse();
+    }
+
+    /** Regression: the status never showed the leak if the process had closed some files by its next heartbeat. */
+    @Test
+    void theAlarmStaysWhileTheLeakIsJustBelowTheLimit() {
+        leak();
+
+        files -= POOL + 1;
+        nowNanos += ConnectionBudget.IDLE_NANOS;
+
+        assertThat(budget.isAlarmed()).isTrue();
+    }
+
+    @Test
+    void connectionsThatNeverReachedTheLimitRaiseNoAlarm() {
+        while (LIMIT - files - open.size() > RESERVE + 1) {
+            connect(API, CLIENT);
+        }
+
+        assertThat(budget.isAlarmed()).isFalse();
     }
 
     @Test
@@ -97,7 +117,7 @@ class ConnectionBudgetTest {
         assertThat(open).hasSize(1 + POOL);
         assertThat(connect(API, PEER)).isTrue();
         assertThat(connect(PROBES, CLIENT)).isTrue();
-        assertThat(budget.isExhausted()).as("the alarm for descriptors").isFalse();
+        assertThat(budget.isAlarmed()).as("the alarm for descriptors").isFalse();
     }
 
     private void leak() {
