@@ -579,7 +579,7 @@ public class CoordinatorNode {
         });
     }
 
-    private void checkForFaults() throws InterruptedException {
+    private void checkForFaults() throws IOException, InterruptedException {
         running.group().checkDiskSpace();
         hasKnownLeader |= running.group().leader().isPresent();
         String fault = running.group().fault();
@@ -594,6 +594,13 @@ public class CoordinatorNode {
             exit("a file of the state is damaged, and the other coordinators can rebuild it");
         } else if (!hasKnownLeader && Rejoin.isRemoved(config.name(), running.formation(), lastAnswers)) {
             exit("the group has removed this coordinator. Start it again: it then joins as a new member");
+        } else if (Rejoin.isStranded(
+                running.formation(), running.group().status().lastIndex(), config.expect(), lastAnswers)) {
+            LOG.warnf(
+                    "cluster %s has lost the disks of all its coordinators before it added this one, whose empty log was"
+                            + " moved to %s. The coordinator exits; its next start forms a new cluster with the others",
+                    running.formation().clusterId(), directory.setAside());
+            exit();
         }
     }
 

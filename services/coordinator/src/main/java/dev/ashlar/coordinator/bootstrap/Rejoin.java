@@ -7,7 +7,7 @@ import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.cluster.BootstrapStatus;
 import dev.ashlar.common.cluster.Phase;
 
-/** Decision of a damaged or removed coordinator: whether it may give up its disk, and join again as a new member. */
+/** Decision of a damaged, removed or stranded coordinator: whether it may give up its disk, and start with an empty one. */
 public final class Rejoin {
     private Rejoin() {}
 
@@ -46,6 +46,31 @@ public final class Rejoin {
                         .map(BootstrapStatus::voters)
                         .anyMatch(voters ->
                                 !voters.isEmpty() && voters.stream().noneMatch(id -> id.startsWith(name + ".")));
+    }
+
+    /**
+     * Whether the group that this coordinator asks to join has lost the disks of all its voters, so that nobody will add
+     * it. That happens when all disks are lost, but the first new pod starts before the last old one has ended.
+     *
+     * @param lastIndex the last entry of this coordinator's log. Only an empty log is given up
+     * @param expect the configured number of coordinators, all of which must respond
+     */
+    public static boolean isStranded(Formation formation, long lastIndex, int expect, List<Answer> answers) {
+        long withoutVote = answers.stream()
+                .flatMap(answer -> answer.status().stream())
+                .filter(Rejoin::hasNoVote)
+                .map(BootstrapStatus::name)
+                .distinct()
+                .count();
+        return formation.joinedAs() != 0 && lastIndex == 0 && answers.size() == expect && withoutVote == expect;
+    }
+
+    /** Whether a coordinator has an empty disk, or asks to join a group and knows that it does not vote yet. */
+    static boolean hasNoVote(BootstrapStatus status) {
+        return status.members().isEmpty()
+                || (status.replica() != 0
+                        && !status.voters().isEmpty()
+                        && !status.voters().contains(status.name() + "." + status.diskId()));
     }
 
     private static boolean hasMajority(

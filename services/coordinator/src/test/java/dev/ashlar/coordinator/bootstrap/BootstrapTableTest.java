@@ -25,8 +25,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class BootstrapTableTest {
     /**
      * Notation of the answers: {@code a1} is coordinator a with disk 1 and no state, {@code a1=a1+b1+c1} a coordinator
-     * that has formed that group, a question mark a coordinator that does not answer. The deciding process is
-     * {@code a1}.
+     * that has formed that group, {@code a2>a1+b1+c1} one that asks to join it, {@code a2>a1+b1+c1:a2+b1+c1} one that has
+     * joined and knows these voters, a question mark a coordinator that does not answer. The deciding process is {@code a1}.
      */
     @ParameterizedTest(name = "expect {0}, answers {1}: {2}")
     @CsvSource({
@@ -46,6 +46,11 @@ class BootstrapTableTest {
         "3, a1 b1=a9+b1+c1 c1=a9+b1+c1,       ask a9 b1 c1",
         "3, a1 b1=b1 c1,                      ask b1",
         "3, a1 b1=b1 c1=c1,                   wait: more than one group",
+        // Coordinators that joined later.
+        "3, a1 b2>a9+b1+c1 c2,                wait: no voter of cluster",
+        "3, a1 b2>a9+b1+c1 ?,                 wait: no voter of cluster",
+        "3, a1 b2>a9+b1+c1 c1=a9+b1+c1,       ask a9 b1 c1",
+        "3, a1 b2>a9+b1+c1:a9+b2+c1 ?,        ask a9 b1 c1",
         // Two groups; one of them has this disk.
         "3, a1 b1=a1+b1+c1 c2=c2+d1+e1,       join a1 b1 c1",
         "3, a1 b1=a1+b1+c1 c2=a1+b1+c2,       wait: this disk is a member of two groups",
@@ -69,6 +74,24 @@ class BootstrapTableTest {
                 assertThat(wait.reason()).contains(expected.substring("wait: ".length()));
             }
         }
+    }
+
+    @ParameterizedTest(name = "last index {0}, answers {1}: {2}")
+    @CsvSource({
+        "0, a2>a1+b1+c1 b2 c2,                    true",
+        "0, a2>a1+b1+c1 b2>a1+b1+c1 c2>a1+b1+c1,  true",
+        "1, a2>a1+b1+c1 b2 c2,                    false",
+        "0, a2>a1+b1+c1 b2 ?,                     false",
+        "0, a2>a1+b1+c1 b2,                       false",
+        "0, a2>a1+b1+c1 b2 b3,                    false",
+        "0, a2>a1+b1+c1 b2 c2 ?,                  false",
+        "0, a2>a1+b1+c1 b2 c1=a1+b1+c1,           false",
+        "0, a2>a1+b1+c1 b2 c2>a1+b1+c1:a1+b1+c2,  false",
+    })
+    void aJoiningCoordinatorIsStrandedOnlyIfAllRespondAndNoneVotes(long lastIndex, String answers, boolean isStranded) {
+        Formation joined = Formation.of(ids("a1+b1+c1")).joinedAs(7);
+
+        assertThat(Rejoin.isStranded(joined, lastIndex, 3, answers(answers))).isEqualTo(isStranded);
     }
 
     private static String members(Formation formation) {
@@ -160,17 +183,20 @@ class BootstrapTableTest {
         if (word.equals("?")) {
             return Optional.empty();
         }
-        int equals = word.indexOf('=');
-        String self = equals < 0 ? word : word.substring(0, equals);
-        List<String> members = equals < 0
-                ? List.of()
-                : Arrays.stream(word.substring(equals + 1).split("\\+"))
-                        .map(member -> parse(member).toString())
-                        .toList();
-        StoreId id = parse(self);
+        String[] parts = word.split("[=>:]", -1);
+        List<String> members = parts.length == 1 ? List.of() : ids(parts[1]);
+        boolean joins = word.contains(">");
+        List<String> voters = joins ? ids(parts[parts.length - 1]) : List.of();
+        StoreId id = parse(parts[0]);
         String clusterId = members.isEmpty() ? "" : Formation.of(members).clusterId();
         return Optional.of(new BootstrapStatus(
-                id.name(), id.diskId(), "", "", clusterId, members, 0, 0, null, List.of(), List.of()));
+                id.name(), id.diskId(), "", "", clusterId, members, 0, joins ? 7 : 0, null, List.of(), voters));
+    }
+
+    private static List<String> ids(String text) {
+        return Arrays.stream(text.split("\\+"))
+                .map(member -> parse(member).toString())
+                .toList();
     }
 
     private static StoreId parse(String word) {

@@ -44,6 +44,38 @@ class LostCoordinatorDiskTest {
         }
     }
 
+    /** Regression: all three asked to join the lost cluster, and waited for its leader forever. */
+    @Test
+    void aNewClusterFormsIfAllDisksAreLostWhileTheFirstCoordinatorAsksToJoin() {
+        try (LocalCluster cluster = LocalCluster.start("stranded-coordinator", new ClusterSize(1, 3, 1))) {
+            String lostId = Members.view(cluster).orElseThrow().clusterId();
+            List<ServerProcess> coordinators = cluster.coordinators();
+            ServerProcess first = coordinators.getFirst();
+            ServerProcess last = coordinators.getLast();
+            for (ServerProcess process : cluster.processes()) {
+                if (!process.equals(last)) {
+                    process.kill();
+                    cluster.loseDisk(process);
+                }
+            }
+            first.start();
+            cluster.await("the request to join", () -> first.logContains("joining cluster " + lostId));
+
+            last.kill();
+            cluster.loseDisk(last);
+            cluster.processes().stream()
+                    .filter(process -> !process.equals(first))
+                    .forEach(ServerProcess::start);
+
+            cluster.await("the first coordinator to give up", () -> !first.isAlive());
+            assertThat(first.logContains("has lost the disks of all its coordinators"))
+                    .isTrue();
+            first.start();
+            cluster.processes().forEach(cluster::awaitReady);
+            assertThat(Members.view(cluster).orElseThrow().clusterId()).isNotEqualTo(lostId);
+        }
+    }
+
     private static void damageUntilItGivesUpItsDisk(LocalCluster cluster, ServerProcess coordinator)
             throws IOException {
         Files.writeString(coordinator.dataDir().resolve("state/CURRENT"), "damaged");
