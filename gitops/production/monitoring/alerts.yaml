@@ -94,7 +94,7 @@ spec:
           for: 1m
           labels: {severity: warning}
           annotations:
-            summary: '{{ $labels.pod }} closes new connections: it is near its limit of open files'
+            summary: '{{ $labels.pod }} may close new connections: it is near its limit of open files'
             runbook: docs/operations/runbook.md#what-the-alerts-mean
         - alert: AshlarReplicaDamaged
           expr: 'max by (namespace) (ashlar_replicas_damaged) > 0 or max by (namespace, pod) (ashlar_alarm{name=~"replica_damaged|replica_unusable"}) == 1'

@@ -123,6 +123,9 @@ public class CoordinatorNode {
     /** False while this process may have been removed before its start. One that is removed later is being stopped. */
     private boolean hasKnownLeader;
 
+    /** Whether the stop gives up the disk; see {@link Rejoin#isStranded}. */
+    private volatile boolean isStranded;
+
     private FormationFile file;
     private volatile FormationFile.Content content;
     private Bootstrap.Decision lastDecision = new Bootstrap.Decision.Wait("");
@@ -193,6 +196,10 @@ public class CoordinatorNode {
             if (running != null) {
                 markExchange.stop(STOP_WAIT_MS);
                 running.group().close();
+            }
+            if (isStranded) {
+                // Only now, since the replica and the marks would write new files into the emptied directory.
+                LOG.infof("the empty log was moved to %s", directory.setAside());
             }
             LOG.info("stopped");
         } catch (IOException e) {
@@ -579,7 +586,7 @@ public class CoordinatorNode {
         });
     }
 
-    private void checkForFaults() throws IOException, InterruptedException {
+    private void checkForFaults() throws InterruptedException {
         running.group().checkDiskSpace();
         hasKnownLeader |= running.group().leader().isPresent();
         String fault = running.group().fault();
@@ -597,9 +604,10 @@ public class CoordinatorNode {
         } else if (Rejoin.isStranded(
                 running.formation(), running.group().status().lastIndex(), config.expect(), lastAnswers)) {
             LOG.warnf(
-                    "cluster %s has lost the disks of all its coordinators before it added this one, whose empty log was"
-                            + " moved to %s. The coordinator exits; its next start forms a new cluster with the others",
-                    running.formation().clusterId(), directory.setAside());
+                    "no coordinator has a vote in cluster %s, so it cannot add this one. The coordinator gives up its"
+                            + " empty log and exits; its next start is that of an empty disk",
+                    running.formation().clusterId());
+            isStranded = true;
             exit();
         }
     }

@@ -15,8 +15,8 @@ import dev.ashlar.common.cluster.BootstrapStatus;
  *   <li>Another coordinator belongs to a group whose founding members include this process (after a crash while the
  *       group was formed): form the group with the same members.
  *   <li>Another coordinator belongs to a group without this process: join that group. This process chooses its own
- *       replica number, and the group's leader adds it ({@link GroupMembers}). A coordinator that only asks to join
- *       is no evidence that the group still exists.
+ *       replica number, and the group's leader adds it ({@link GroupMembers}). A coordinator that reports that it
+ *       has no vote yet is no evidence that the group still exists.
  *   <li>Discovery names exactly {@code expect} addresses, all answer, all are empty, their names and ids are distinct,
  *       and this process is one of them: form a new group with all of them.
  *   <li>Otherwise wait.

@@ -53,7 +53,8 @@ public final class Rejoin {
      * it. That happens when all disks are lost, but the first new pod starts before the last old one has ended.
      *
      * @param lastIndex the last entry of this coordinator's log. Only an empty log is given up
-     * @param expect the configured number of coordinators, all of which must respond
+     * @param expect the configured number of coordinators, all of which must respond. A coordinator that expects only
+     *     itself has no evidence, since discovery may briefly omit the group to which it was added
      */
     public static boolean isStranded(Formation formation, long lastIndex, int expect, List<Answer> answers) {
         long withoutVote = answers.stream()
@@ -62,7 +63,8 @@ public final class Rejoin {
                 .map(BootstrapStatus::name)
                 .distinct()
                 .count();
-        return formation.joinedAs() != 0 && lastIndex == 0 && answers.size() == expect && withoutVote == expect;
+        boolean allRespond = expect > 1 && answers.size() == expect;
+        return formation.joinedAs() != 0 && lastIndex == 0 && allRespond && withoutVote == expect;
     }
 
     /** Whether a coordinator has an empty disk, or asks to join a group and knows that it does not vote yet. */

@@ -19,7 +19,7 @@
  *       be made twice in a row.
  *   <li>A coordinator with an empty disk finds an existing group: it joins as a new member, and never counts as the
  *       voter that its name had before (S5).
- *   <li>That group loses all its disks before it has added the new member: the member gives up its own disk, which has
+ *   <li>That group loses all its disks before it has sent the new member an entry: the member gives up its own disk, which has
  *       no entry, and all N form a new group.
  *   <li>The values of {@code expect} differ, a list lacks this process, or two processes have one name: the coordinator
  *       waits and reports the reason.

@@ -94,6 +94,12 @@ class BootstrapTableTest {
         assertThat(Rejoin.isStranded(joined, lastIndex, 3, answers(answers))).isEqualTo(isStranded);
     }
 
+    @Test
+    void aJoiningCoordinatorThatExpectsOnlyItselfIsNeverStranded() {
+        assertThat(Rejoin.isStranded(Formation.of(ids("a1")).joinedAs(7), 0, 1, answers("b1>a1")))
+                .isFalse();
+    }
+
     private static String members(Formation formation) {
         return String.join(
                 " ",

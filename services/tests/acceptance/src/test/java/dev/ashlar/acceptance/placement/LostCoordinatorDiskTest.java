@@ -68,8 +68,7 @@ class LostCoordinatorDiskTest {
                     .forEach(ServerProcess::start);
 
             cluster.await("the first coordinator to give up", () -> !first.isAlive());
-            assertThat(first.logContains("has lost the disks of all its coordinators"))
-                    .isTrue();
+            assertThat(first.logContains("the empty log was moved")).isTrue();
             first.start();
             cluster.processes().forEach(cluster::awaitReady);
             assertThat(Members.view(cluster).orElseThrow().clusterId()).isNotEqualTo(lostId);
