@@ -13,6 +13,7 @@ import dev.ashlar.etcd.access.LeaseRights;
 import dev.ashlar.etcd.access.UserGrants;
 import dev.ashlar.etcd.call.RequestMapper;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.LeaseLeasesRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
@@ -20,7 +21,7 @@ import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * Executes requests of etcd's API on the local replica: all of them on the leader, and ranges on a follower. On event loops.
+ * Executes requests of etcd's API on the local replica: all of them on the leader, and ranges and lists of leases on a follower. On event loops.
  *
  * <ol>
  *   <li>A read first passes a read barrier, so it is linearizable, and its user has the rights of now. A serializable
@@ -55,7 +56,9 @@ public class LocalExecutor {
 
     /** The local replica if it can answer a request although another store leads. */
     public Optional<Replica> reading(Message request) {
-        return request instanceof RangeRequest || RequestMapper.isSerializable(request)
+        return request instanceof RangeRequest
+                        || request instanceof LeaseLeasesRequest
+                        || RequestMapper.isSerializable(request)
                 ? Optional.ofNullable(replicas.of(Replicas.KEYSPACES)).filter(Replica::mayAnswerReads)
                 : Optional.empty();
     }
