@@ -94,6 +94,10 @@ class PinnedScanTest {
                         assertThat(readAll(reader, first.at(then.getKey())))
                                 .as("%s at %d", first, then.getKey())
                                 .isEqualTo(List.copyOf((reverse ? keys.descendingMap() : keys).entrySet()));
+                        ScanRequest counting = first.forCount(1).inPages(first.limit(), true);
+                        assertThat(count(reader, counting.at(then.getKey())))
+                                .as("%s at %d", counting, then.getKey())
+                                .isEqualTo(keys.size());
                     }
                 }
             }
@@ -110,6 +114,27 @@ class PinnedScanTest {
                 return all;
             }
             page = reader.scan(first.after(page.items().getLast().key()), BYTES_MAX);
+        }
+    }
+
+    private static int count(KeyReader reader, ScanRequest request) throws IOException {
+        ScanPage page = reader.scan(request, BYTES_MAX);
+        assertThat(page.items()).hasSizeLessThanOrEqualTo(request.reverse() ? request.limit() : 1);
+        int rest =
+                page.more() ? count(reader, request.after(page.items().getLast().key())) : 0;
+        return page.counted() + page.items().size() + rest;
+    }
+
+    @Test
+    void aCountOmitsTheSameKeysAsAList() throws IOException {
+        try (KvFixture kv = new KvFixture()) {
+            kv.apply(KvFixture.put("a", "1"), KvFixture.put("c", "1"));
+            kv.etcd(KeyspaceCommand.newBuilder().setPut(put(ByteString.copyFrom(new byte[] {'b', -1}), 1)));
+
+            ScanPage page = kv.shard.reader().scan(ALL.forCount(1).at(ScanRequest.NEWEST), BYTES_MAX);
+
+            assertThat(page.counted() + page.items().size()).isEqualTo(2);
+            assertThat(page.omits()).isTrue();
         }
     }
 

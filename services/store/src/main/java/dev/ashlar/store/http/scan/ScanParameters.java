@@ -69,7 +69,8 @@ final class ScanParameters {
                 query.flag("keys_only"),
                 cursor.map(ScanCursor::afterKey),
                 query.flag("restore"),
-                OptionalLong.empty());
+                OptionalLong.empty(),
+                false);
     }
 
     /** Formats the query of a scan that is forwarded to another store. */

@@ -142,7 +142,7 @@ public class ScanRoute {
             request.response().setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, Headers.NDJSON);
             listing.stream(scan.inPages(NDJSON_PAGE_ITEMS, scan.keysOnly()), query.skips());
         } else if (query.counts()) {
-            listing.count(scan.inPages(Limits.SCAN_LIMIT_MAX, true), COUNT_SHARD_PAGES_MAX / scope.shards(), 0, false);
+            listing.count(scan.forCount(scope.shards()), COUNT_SHARD_PAGES_MAX / scope.shards(), 0, false);
         } else {
             listing.page(scan);
         }
@@ -289,7 +289,7 @@ public class ScanRoute {
         /** Counts the keys of up to {@code pagesLeft} pages, and responds with a cursor if there are more. */
         void count(ScanRequest scan, int pagesLeft, long before, boolean omitted) {
             merged(scan, Limits.LEADER_WAIT_MS, _ -> new PageText(), (page, _) -> {
-                long count = before + page.items().size();
+                long count = before + page.counted() + page.items().size();
                 boolean omits = omitted || page.omits();
                 if (page.more() && pagesLeft > 1) {
                     count(scan.after(page.items().getLast().key()), pagesLeft - 1, count, omits);

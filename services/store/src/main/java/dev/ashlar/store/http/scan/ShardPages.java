@@ -207,7 +207,8 @@ public class ShardPages {
                         .toList(),
                 page.more(),
                 page.omits(),
-                page.revision());
+                page.revision(),
+                page.counted());
     }
 
     private CompletableFuture<ScanPage> local(Replica replica, KeyspaceRef keyspace, ScanRequest request) {

@@ -70,7 +70,7 @@ final class ShardsMerge {
         if (whole.isDone()) {
             return;
         }
-        merged = ScanMerge.merge(request, merged, page);
+        merged = shards == 1 ? page : ScanMerge.merge(request, merged, page);
         if (++received == shards) {
             whole.complete(merged);
         } else if (requested < shards) {

@@ -94,14 +94,29 @@ public final class TableSource implements KeySource {
             return (isRestoring && version.getCreateSequence() == 0)
                     || visitor.visit(stored(RowKeys.nameOfNewest(row), version));
         };
-        byte[] low = rows.newest(UnsafeByteOperations.unsafeWrap(range.low()));
-        byte[] high =
-                range.isOpen() ? rows.end(RowKeys.NEWEST) : rows.newest(UnsafeByteOperations.unsafeWrap(range.high()));
         if (reverse) {
-            table.scanBackward(low, high, keys);
+            table.scanBackward(low(range), high(range), keys);
         } else {
-            table.scan(low, high, keys);
+            table.scan(low(range), high(range), keys);
         }
+    }
+
+    /** Outside a restore this scan reads no version. */
+    @Override
+    public void scanNames(NameRange range, NameVisitor visitor) throws IOException {
+        if (range.isEmpty() || isRestoring()) {
+            KeySource.super.scanNames(range, visitor);
+        } else {
+            table.scanLazily(low(range), high(range), (row, _) -> visitor.visit(RowKeys.nameOfNewest(row)));
+        }
+    }
+
+    private byte[] low(NameRange range) {
+        return rows.newest(UnsafeByteOperations.unsafeWrap(range.low()));
+    }
+
+    private byte[] high(NameRange range) {
+        return range.isOpen() ? rows.end(RowKeys.NEWEST) : rows.newest(UnsafeByteOperations.unsafeWrap(range.high()));
     }
 
     /**
@@ -121,14 +136,10 @@ public final class TableSource implements KeySource {
                 : Optional.of(new PastSource(this, new PastKeys(table, rows, revision)));
     }
 
-    /** Counts the keys in one scan. Outside a restore it reads no version. */
+    /** Counts the keys in one scan. */
     public long count() throws IOException {
-        boolean isRestoring = isRestoring();
         long[] keys = {0};
-        table.scanLazily(rows.newest(ByteString.EMPTY), rows.end(RowKeys.NEWEST), (_, value) -> {
-            keys[0] += isRestoring && Versions.version(value.bytes()).getCreateSequence() == 0 ? 0 : 1;
-            return true;
-        });
+        scanNames(NameRange.ALL, _ -> ++keys[0] > 0);
         return keys[0];
     }
 

@@ -26,6 +26,8 @@ public final class KvScan {
     private final int bytesMax;
     private final Closing closing;
     private final List<Found> found = new ArrayList<>();
+    private int counted;
+    private byte[] lastCounted;
     private long pageBytes;
     private boolean more;
     private boolean omits;
@@ -56,9 +58,13 @@ public final class KvScan {
     }
 
     private ScanPage page(KeySource keys, long revision) throws IOException {
-        keys.scan(range(), request.reverse(), this::take);
+        // Without a revision, the size of its value decides whether a key is listed.
+        if (request.counts() && !request.reverse() && request.revision().isPresent()) {
+            keys.scanNames(range(), this::count);
+        }
+        keys.scan(lastCounted == null ? range() : range().after(lastCounted), request.reverse(), this::take);
         List<Item> items = new ParallelReads().all(found, 1, one -> one.key().item(one.name(), keys.endMs(one.key())));
-        return new ScanPage(items, more, omits, revision);
+        return new ScanPage(items, more, omits, revision, counted);
     }
 
     /** All bounds as one range: the prefix, {@code from}, {@code to} and the last key of the previous page. */
@@ -74,6 +80,19 @@ public final class KvScan {
         return range;
     }
 
+    /** Counts all keys of the page but the last, whose item gives the cursor. */
+    private boolean count(byte[] name) throws IOException {
+        closing.check();
+        if (counted == request.limit() - 1) {
+            return false;
+        }
+        boolean hasName = !Keys.nameOf(name).isEmpty();
+        counted += hasName ? 1 : 0;
+        omits |= !hasName;
+        lastCounted = name;
+        return true;
+    }
+
     private boolean take(StoredKey key) throws IOException {
         closing.check();
         String name = Keys.nameOf(key.name());
@@ -82,7 +101,7 @@ public final class KvScan {
             return true;
         }
         pageBytes += key.name().length + (request.keysOnly() ? 0L : key.storedBytes());
-        more = found.size() == request.limit() || (pageBytes > bytesMax && !found.isEmpty());
+        more = counted + found.size() == request.limit() || (pageBytes > bytesMax && !found.isEmpty());
         return !more && found.add(new Found(name, request.keysOnly() ? key.withoutValue() : key));
     }
 }

@@ -14,8 +14,9 @@ import dev.ashlar.store.kv.row.Item;
  * @param omits whether the scan has skipped keys of etcd's API whose name or value the page cannot carry
  * @param revision the revision of the shard's table that was read; 0 if the request has none, if the table cannot be
  *     read at a revision, and after a merge
+ * @param counted keys of the page that precede its items, if the request {@linkplain ScanRequest#counts counts}
  */
-public record ScanPage(List<Item> items, boolean more, boolean omits, long revision) {
+public record ScanPage(List<Item> items, boolean more, boolean omits, long revision, int counted) {
     /** Page without items, when no shard has any. */
     public static final ScanPage EMPTY = new ScanPage(List.of(), false);
 
@@ -23,6 +24,11 @@ public record ScanPage(List<Item> items, boolean more, boolean omits, long revis
         if (more && items.isEmpty()) {
             throw new IllegalArgumentException("a page without items cannot have more behind it");
         }
+    }
+
+    /** A page with an item for each of its keys. */
+    public ScanPage(List<Item> items, boolean more, boolean omits, long revision) {
+        this(items, more, omits, revision, 0);
     }
 
     /** A page without a revision. */

@@ -21,6 +21,8 @@ import dev.ashlar.store.kv.row.Keys;
  * @param isOfRestore whether the scan belongs to a restore, and so is allowed while a restore has closed the keys
  * @param revision the revision of the shard's table to read, or {@link #NEWEST}. Empty asks for a page that stores of
  *     0.7.0 can exchange: the newest keys, without their revision, and without values above 1 MiB
+ * @param counts whether the page may report keys before its last one as {@link ScanPage#counted}. Not sent to other
+ *     stores, and only for a single shard, since a merge needs every key
  */
 public record ScanRequest(
         String prefix,
@@ -31,7 +33,8 @@ public record ScanRequest(
         boolean keysOnly,
         Optional<String> afterKey,
         boolean isOfRestore,
-        OptionalLong revision) {
+        OptionalLong revision,
+        boolean counts) {
     public static final long NEWEST = 0;
 
     public ScanRequest {
@@ -54,7 +57,7 @@ public record ScanRequest(
             boolean reverse,
             boolean keysOnly,
             Optional<String> afterKey) {
-        this(prefix, from, to, limit, reverse, keysOnly, afterKey, false, OptionalLong.empty());
+        this(prefix, from, to, limit, reverse, keysOnly, afterKey, false, OptionalLong.empty(), false);
     }
 
     private static void bound(String name, String text) {
@@ -68,17 +71,34 @@ public record ScanRequest(
 
     /** Returns the same request for the page after a key. */
     public ScanRequest after(String key) {
-        return new ScanRequest(prefix, from, to, limit, reverse, keysOnly, Optional.of(key), isOfRestore, revision);
+        return new ScanRequest(
+                prefix, from, to, limit, reverse, keysOnly, Optional.of(key), isOfRestore, revision, counts);
     }
 
     /** Returns the same request for a revision of one shard's table. */
     public ScanRequest at(long tableRevision) {
         return new ScanRequest(
-                prefix, from, to, limit, reverse, keysOnly, afterKey, isOfRestore, OptionalLong.of(tableRevision));
+                prefix,
+                from,
+                to,
+                limit,
+                reverse,
+                keysOnly,
+                afterKey,
+                isOfRestore,
+                OptionalLong.of(tableRevision),
+                counts);
     }
 
     /** Returns the same request for pages of another size and content. */
     public ScanRequest inPages(int items, boolean withoutValues) {
-        return new ScanRequest(prefix, from, to, items, reverse, withoutValues, afterKey, isOfRestore, revision);
+        return new ScanRequest(
+                prefix, from, to, items, reverse, withoutValues, afterKey, isOfRestore, revision, counts);
+    }
+
+    /** Returns the same request for the largest pages without values, for a caller that only counts their keys. */
+    public ScanRequest forCount(int shards) {
+        return new ScanRequest(
+                prefix, from, to, Limits.SCAN_LIMIT_MAX, reverse, true, afterKey, isOfRestore, revision, shards == 1);
     }
 }

@@ -17,7 +17,8 @@ class ScanParametersTest {
     @Test
     void anotherStoreReadsWhatThisOneWrote() {
         ScanRequest request = new ScanRequest(
-                "a &+%/€", "from=1", "to", 17, true, true, Optional.of("a &+%/€ last"), true, OptionalLong.empty());
+                "a &+%/€",
+                "from=1", "to", 17, true, true, Optional.of("a &+%/€ last"), true, OptionalLong.empty(), false);
         assertThat(ScanParameters.parse(ScanParameters.format(request.at(7)))).isEqualTo(request.at(7));
         assertThat(ScanParameters.parse(ScanParameters.format(request))).isEqualTo(request);
     }
