@@ -15,15 +15,17 @@ final class ChangedRows {
     private static final int ROWS_MIN = 8;
 
     private static final byte[][] NO_ROWS = {};
-    private static final int[] NO_NUMBERS = {};
+    private static final long[] NO_SLOTS = {};
 
     private final int keptRowsMax;
     private byte[][] keys = NO_ROWS;
     private byte[][] values = NO_ROWS;
-    private int[] hashes = NO_NUMBERS;
 
-    /** Open addressing with linear probing: the number of a row plus one, or 0. At most half of the slots are used. */
-    private int[] slots = NO_NUMBERS;
+    /**
+     * Open addressing with linear probing: the hash of a row above its number plus one, or 0. A probe thus reads no other
+     * array unless the hash is equal. At most half of the slots are used.
+     */
+    private long[] slots = NO_SLOTS;
 
     private int count;
     private long bytes;
@@ -53,7 +55,7 @@ final class ChangedRows {
 
     /** The number of a row; -1 if it was not changed. */
     int find(byte[] key) {
-        return count == 0 ? -1 : slots[slot(key, hash(key))] - 1;
+        return count == 0 ? -1 : (int) slots[slot(key, hash(key))] - 1;
     }
 
     /** @param value null for a deletion */
@@ -65,11 +67,10 @@ final class ChangedRows {
         int slot = slot(key, hash);
         if (slots[slot] == 0) {
             keys[count] = key;
-            hashes[count] = hash;
             bytes += key.length;
-            slots[slot] = ++count;
+            slots[slot] = (long) hash << Integer.SIZE | ++count;
         }
-        int row = slots[slot] - 1;
+        int row = (int) slots[slot] - 1;
         bytes += (value == null ? 0 : value.length) - (values[row] == null ? 0 : values[row].length);
         values[row] = value;
     }
@@ -78,8 +79,7 @@ final class ChangedRows {
         if (keys.length > keptRowsMax) {
             keys = NO_ROWS;
             values = NO_ROWS;
-            hashes = NO_NUMBERS;
-            slots = NO_NUMBERS;
+            slots = NO_SLOTS;
         } else if (count > 0) {
             Arrays.fill(keys, 0, count, null);
             Arrays.fill(values, 0, count, null);
@@ -89,24 +89,31 @@ final class ChangedRows {
         bytes = 0;
     }
 
-    /** The slot of a key, or the free slot that it would take. */
+    /** The slot of a key, or the free slot that it would take. Null stands for a key that is known to be new. */
     private int slot(byte[] key, int hash) {
         int mask = slots.length - 1;
         int slot = hash >>> Integer.numberOfLeadingZeros(mask);
-        while (slots[slot] != 0 && !(hashes[slots[slot] - 1] == hash && Arrays.equals(keys[slots[slot] - 1], key))) {
+        while (slots[slot] != 0 && !(key != null && hashOf(slots[slot]) == hash && Arrays.equals(keys[(int) slots[slot] - 1], key))) {
             slot = (slot + 1) & mask;
         }
         return slot;
     }
 
+    private static int hashOf(long slot) {
+        return (int) (slot >>> Integer.SIZE);
+    }
+
+    /** The upper bits of a hash choose its slot, so this reads the old slots and writes the new ones in sequence. */
     private void grow() {
         int capacity = Math.max(ROWS_MIN, 2 * count);
         keys = Arrays.copyOf(keys, capacity);
         values = Arrays.copyOf(values, capacity);
-        hashes = Arrays.copyOf(hashes, capacity);
-        slots = new int[2 * capacity];
-        for (int row = 0; row < count; row++) {
-            slots[slot(keys[row], hashes[row])] = row + 1;
+        long[] old = slots;
+        slots = new long[2 * capacity];
+        for (long used : old) {
+            if (used != 0) {
+                slots[slot(null, hashOf(used))] = used;
+            }
         }
     }
 
