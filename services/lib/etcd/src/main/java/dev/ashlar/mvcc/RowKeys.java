@@ -208,8 +208,8 @@ public final class RowKeys {
     /** Number of the zero bytes of a key, each of which takes two bytes in a row of {@link #OLDER}. */
     static int zeros(ByteString key) {
         int zeros = 0;
-        for (int i = 0; i < key.size(); i++) {
-            zeros += key.byteAt(i) == 0 ? 1 : 0;
+        for (byte next : key.toByteArray()) { // The copy costs less than a virtual call for each byte.
+            zeros += next == 0 ? 1 : 0;
         }
         return zeros;
     }
