@@ -67,15 +67,11 @@ public record KeyRange(ByteString key, ByteString end) {
         return rows.from(kind, isOneKey() ? key.concat(ZERO) : end);
     }
 
-    /** The order of keys. Protobuf's own comparator allocates two iterators for each comparison. */
+    /** The order of keys. Protobuf's own comparator makes two virtual calls for each byte, and keys share long prefixes. */
     public static int compare(ByteString one, ByteString other) {
-        int common = Math.min(one.size(), other.size());
-        for (int i = 0; i < common; i++) {
-            int order = Byte.compareUnsigned(one.byteAt(i), other.byteAt(i));
-            if (order != 0) {
-                return order;
-            }
-        }
-        return Integer.compare(one.size(), other.size());
+        int at = one.asReadOnlyByteBuffer().mismatch(other.asReadOnlyByteBuffer());
+        return at < 0 || at == one.size() || at == other.size()
+                ? Integer.compare(one.size(), other.size())
+                : Byte.compareUnsigned(one.byteAt(at), other.byteAt(at));
     }
 }

@@ -2,6 +2,7 @@ package dev.ashlar.etcd.feed;
 
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -40,9 +41,10 @@ public final class KeyIndex<K> {
             return found;
         }
         if (sorted == null) {
+            List<K> keys = IntStream.range(0, size).mapToObj(keyAt).toList();
             sorted = IntStream.range(0, size)
                     .boxed()
-                    .sorted(Comparator.comparing(keyAt::apply, order))
+                    .sorted(Comparator.comparing(keys::get, order))
                     .mapToInt(Integer::intValue)
                     .toArray();
         }
