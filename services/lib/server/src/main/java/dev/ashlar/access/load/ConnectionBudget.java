@@ -48,9 +48,9 @@ final class ConnectionBudget {
 
     /**
      * Minimum pause between two counts of the open file descriptors, in nanoseconds per descriptor: 10 seconds for
-     * 50,000 descriptors. The pause grows with their number because the cost of counting does.
+     * 10,000 descriptors. The pause grows with their number because the cost of counting does.
      */
-    private static final long PAUSE_NANOS_PER_DESCRIPTOR = 200_000;
+    private static final long PAUSE_NANOS_PER_DESCRIPTOR = 1_000_000;
 
     private static final long LOG_EVERY_NANOS = 60_000_000_000L;
 

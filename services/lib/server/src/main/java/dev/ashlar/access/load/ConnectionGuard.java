@@ -51,7 +51,11 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
     private static final String SETTING = "ASHLAR_CONNECTIONS_PER_CLIENT_MAX";
     private static final String DECODER = "httpDecoder";
     private static final int HTTP2_PREFACE_BYTES = 24;
-    private static final long CHECK_INTERVAL_MS = 5_000;
+    private static final long CHECK_INTERVAL_NANOS = 5_000_000_000L;
+
+    /** Checks are due at multiples of this time, so that those of many idle connections share one wake-up. */
+    private static final long CHECK_GRID_NANOS = 250_000_000;
+
     private static final long HEAD_NANOS_MAX = 10_000_000_000L;
     private static final long BODY_NANOS_MAX = 30_000_000_000L;
     private static final long BODY_BYTES_MIN = 64;
@@ -216,11 +220,11 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
                 }
             }
             var checks = context.executor()
-                    .scheduleWithFixedDelay(
+                    .scheduleAtFixedRate(
                             () -> checkConnection(context),
-                            CHECK_INTERVAL_MS,
-                            CHECK_INTERVAL_MS,
-                            TimeUnit.MILLISECONDS);
+                            CHECK_INTERVAL_NANOS - Math.floorMod(System.nanoTime(), CHECK_GRID_NANOS),
+                            CHECK_INTERVAL_NANOS,
+                            TimeUnit.NANOSECONDS);
             context.channel().closeFuture().addListener(closed -> checks.cancel(false));
             context.fireChannelActive();
             DeadClients.probe(context.channel());
