@@ -115,7 +115,7 @@ public final class Versions {
     }
 
     /** As {@link #version}, for the row of a change. */
-    static KeyChange parseChange(byte[] row) throws InvalidProtocolBufferException {
+    public static KeyChange parseChange(byte[] row) throws InvalidProtocolBufferException {
         return KeyChange.parser().parseFrom(aliasing(UnsafeByteOperations.unsafeWrap(row)));
     }
 

@@ -80,6 +80,10 @@ public final class Answers {
         pieces.add(whole(header, RangeResponse.getDefaultInstance()));
         for (int from = 0, to = 0; from < list.getKvsCount(); from = to) {
             int size = sizeInList(list.getKvs(to++));
+            if (list.getKvs(from).getValue().size() > PIECE_BYTES_MAX) {
+                pieces.add(aroundValue(list.getKvs(from)));
+                continue;
+            }
             while (to < list.getKvsCount() && size + sizeInList(list.getKvs(to)) <= PIECE_BYTES_MAX) {
                 size += sizeInList(list.getKvs(to++));
             }
@@ -93,6 +97,20 @@ public final class Answers {
         }
         pieces.add(list.toBuilder().clearKvs().build().toByteString());
         return ByteString.copyFrom(pieces);
+    }
+
+    /** An element of {@code kvs} that shares the array of its value. Only the lease follows that field. */
+    private static ByteString aroundValue(KeyValue item) throws IOException {
+        ByteString tail = KeyValue.newBuilder().setLease(item.getLease()).build().toByteString();
+        byte[] head = new byte[sizeInList(item) - item.getValue().size() - tail.size()];
+        CodedOutputStream out = CodedOutputStream.newInstance(head);
+        out.writeTag(RangeResponse.KVS_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+        out.writeUInt32NoTag(item.getSerializedSize());
+        item.toBuilder().clearValue().clearLease().build().writeTo(out);
+        out.writeTag(KeyValue.VALUE_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+        out.writeUInt32NoTag(item.getValue().size());
+        out.checkNoSpaceLeft();
+        return UnsafeByteOperations.unsafeWrap(head).concat(item.getValue()).concat(tail);
     }
 
     private static int sizeInList(KeyValue item) {

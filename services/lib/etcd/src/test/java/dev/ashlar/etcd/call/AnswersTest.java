@@ -49,6 +49,8 @@ class AnswersTest {
         for (int i = 0; i < keys; i++) {
             list.addKvs(KeyValue.newBuilder()
                     .setKey(ByteString.copyFromUtf8("key" + i))
+                    .setModRevision(i + 2)
+                    .setLease(i % 2)
                     .setValue(ByteString.copyFrom(new byte[valueBytes])));
         }
         return list.build();

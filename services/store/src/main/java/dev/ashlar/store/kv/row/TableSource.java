@@ -250,6 +250,6 @@ public final class TableSource implements KeySource {
         }
         byte[] change = table.get(rows.change(version.getModRevision(), version.getChange()))
                 .orElseThrow(() -> new MissingValueException(version.getModRevision()));
-        return KeyChange.parseFrom(change).getKv().getValue();
+        return Versions.parseChange(change).getKv().getValue();
     }
 }
