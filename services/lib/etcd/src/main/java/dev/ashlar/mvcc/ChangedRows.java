@@ -93,7 +93,8 @@ final class ChangedRows {
     private int slot(byte[] key, int hash) {
         int mask = slots.length - 1;
         int slot = hash >>> Integer.numberOfLeadingZeros(mask);
-        while (slots[slot] != 0 && !(key != null && hashOf(slots[slot]) == hash && Arrays.equals(keys[(int) slots[slot] - 1], key))) {
+        while (slots[slot] != 0
+                && !(key != null && hashOf(slots[slot]) == hash && Arrays.equals(keys[(int) slots[slot] - 1], key))) {
             slot = (slot + 1) & mask;
         }
         return slot;

@@ -6,6 +6,7 @@ import java.util.List;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.UnsafeByteOperations;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.disk.DataDirectory;
@@ -88,7 +89,9 @@ public final class KeyspaceSubmission implements Command {
     }
 
     static KeyspaceCommand read(byte[] command) throws IOException {
-        CodedInputStream in = CodedInputStream.newInstance(command, 1, command.length - 1);
+        CodedInputStream in =
+                UnsafeByteOperations.unsafeWrap(command, 1, command.length - 1).newCodedInput();
+        in.enableAliasing(true); // The bytes of a log entry never change.
         // Whatever the leader has accepted must be readable: a client's request is one level deeper here.
         in.setRecursionLimit(RECURSION_MAX);
         return KeyspaceCommand.parseFrom(in);

@@ -101,7 +101,8 @@ public final class Answers {
 
     /** An element of {@code kvs} that shares the array of its value. Only the lease follows that field. */
     private static ByteString aroundValue(KeyValue item) throws IOException {
-        ByteString tail = KeyValue.newBuilder().setLease(item.getLease()).build().toByteString();
+        ByteString tail =
+                KeyValue.newBuilder().setLease(item.getLease()).build().toByteString();
         byte[] head = new byte[sizeInList(item) - item.getValue().size() - tail.size()];
         CodedOutputStream out = CodedOutputStream.newInstance(head);
         out.writeTag(RangeResponse.KVS_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);

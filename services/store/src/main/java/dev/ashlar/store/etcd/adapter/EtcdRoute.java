@@ -11,7 +11,9 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -169,7 +171,9 @@ public class EtcdRoute {
     private Future<ByteString> calls(byte[] body, Asker sender) throws InvalidProtocolBufferException {
         List<Future<ByteString>> answers = new ArrayList<>();
         BatchedReads reads = new BatchedReads();
-        for (ForwardedCall call : ForwardedCalls.parseFrom(body).getCallsList()) {
+        CodedInputStream in = UnsafeByteOperations.unsafeWrap(body).newCodedInput();
+        in.enableAliasing(true);
+        for (ForwardedCall call : ForwardedCalls.parser().parseFrom(in).getCallsList()) {
             Asker asker = new Asker(call.getLogin(), call.getMember(), sender.isGone(), true);
             answers.add(
                     call.getMethod().equals(Method.RANGE.name())
