@@ -2,8 +2,9 @@ package dev.ashlar.cli.command;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -55,7 +56,10 @@ final class Comparison {
     private final MessageDigest digest = sha256();
 
     /** The values of the import file, by key. Null stands for a key that the import deletes. */
-    private final Map<String, Value> wanted = new LinkedHashMap<>();
+    private final Map<String, Value> wanted = new HashMap<>();
+
+    /** The keys in the order of the input. A native executable's collector is slow to copy a linked map. */
+    private final List<String> order = new ArrayList<>();
 
     private String lastContentType = "";
 
@@ -64,6 +68,9 @@ final class Comparison {
      * twice, the last operation wins.
      */
     void add(BulkItem item) {
+        if (!wanted.containsKey(item.key())) {
+            order.add(item.key());
+        }
         wanted.put(
                 item.key(),
                 item.deletes()
@@ -106,11 +113,12 @@ final class Comparison {
         if (pages.hasOmitted() && !pages.hasSnapshots() && !wanted.isEmpty() && !allowed.omission()) {
             throw KeyPages.omission();
         }
-        wanted.forEach((key, input) -> {
+        for (String key : order) {
+            Value input = wanted.get(key);
             if (input != null) {
                 listener.accept(Change.CREATE, key, null, input);
             }
-        });
+        }
     }
 
     private static Change change(Value cluster, Value input) {
