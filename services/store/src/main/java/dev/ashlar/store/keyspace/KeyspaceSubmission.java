@@ -6,7 +6,6 @@ import java.util.List;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.UnsafeByteOperations;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.disk.DataDirectory;
@@ -89,9 +88,7 @@ public final class KeyspaceSubmission implements Command {
     }
 
     static KeyspaceCommand read(byte[] command) throws IOException {
-        CodedInputStream in =
-                UnsafeByteOperations.unsafeWrap(command, 1, command.length - 1).newCodedInput();
-        in.enableAliasing(true); // The bytes of a log entry never change.
+        CodedInputStream in = CodedInputStream.newInstance(command, 1, command.length - 1);
         // Whatever the leader has accepted must be readable: a client's request is one level deeper here.
         in.setRecursionLimit(RECURSION_MAX);
         return KeyspaceCommand.parseFrom(in);

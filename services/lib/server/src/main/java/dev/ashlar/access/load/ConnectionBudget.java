@@ -48,9 +48,11 @@ final class ConnectionBudget {
 
     /**
      * Minimum pause between two counts of the open file descriptors, in nanoseconds per descriptor: 10 seconds for
-     * 10,000 descriptors. The pause grows with their number because the cost of counting does.
+     * 10,000 descriptors or more. The pause grows with their number because the cost of counting does.
      */
     private static final long PAUSE_NANOS_PER_DESCRIPTOR = 1_000_000;
+
+    private static final long PAUSE_NANOS_MAX = 10_000_000_000L;
 
     private static final long LOG_EVERY_NANOS = 60_000_000_000L;
 
@@ -157,7 +159,8 @@ final class ConnectionBudget {
 
     private void measureIfDue() {
         long now = clock.getAsLong();
-        if (now - measuredNanos >= Math.max(MEASURE_EVERY_NANOS, descriptors.open() * PAUSE_NANOS_PER_DESCRIPTOR)) {
+        long pauseNanos = descriptors.open() * PAUSE_NANOS_PER_DESCRIPTOR;
+        if (now - measuredNanos >= Math.clamp(pauseNanos, MEASURE_EVERY_NANOS, PAUSE_NANOS_MAX)) {
             measuredNanos = now;
             meter.get().ifPresent(measured -> {
                 descriptors = measured;

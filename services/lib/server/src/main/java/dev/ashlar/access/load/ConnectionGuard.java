@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -202,6 +203,7 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
         private long bytes;
         private long bytesAtProgress;
         private long progressNanos;
+        private Future<?> nextCheck;
 
         Guard(Optional<ConnectionCost> cost) {
             this.cost = cost;
@@ -219,13 +221,8 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
                     return;
                 }
             }
-            var checks = context.executor()
-                    .scheduleAtFixedRate(
-                            () -> checkConnection(context),
-                            CHECK_INTERVAL_NANOS - Math.floorMod(System.nanoTime(), CHECK_GRID_NANOS),
-                            CHECK_INTERVAL_NANOS,
-                            TimeUnit.NANOSECONDS);
-            context.channel().closeFuture().addListener(closed -> checks.cancel(false));
+            scheduleCheck(context);
+            context.channel().closeFuture().addListener(closed -> nextCheck.cancel(false));
             context.fireChannelActive();
             DeadClients.probe(context.channel());
         }
@@ -293,7 +290,14 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
             }
         }
 
+        /** A fixed rate would repeat every check that a paused process has missed. */
+        private void scheduleCheck(ChannelHandlerContext context) {
+            long delayNanos = CHECK_INTERVAL_NANOS - Math.floorMod(System.nanoTime(), CHECK_GRID_NANOS);
+            nextCheck = context.executor().schedule(() -> checkConnection(context), delayNanos, TimeUnit.NANOSECONDS);
+        }
+
         private void checkConnection(ChannelHandlerContext context) {
+            scheduleCheck(context);
             Channel channel = context.channel();
             if (channel.remoteAddress() instanceof InetSocketAddress remote
                     && channel.localAddress() instanceof InetSocketAddress local
