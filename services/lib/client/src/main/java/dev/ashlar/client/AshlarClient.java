@@ -26,6 +26,7 @@ import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.Java21;
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.client.http.KeyPage;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
 import dev.ashlar.client.http.Utf8;
@@ -196,7 +197,7 @@ public final class AshlarClient implements AutoCloseable {
     }
 
     Pages pages(Scan scan) {
-        return new Pages(scan, query -> JsonValue.of(succeeded(sender.send(Call.get("/v1/kv" + Paths.query(query))))));
+        return new Pages(scan, query -> KeyPage.of(succeeded(sender.send(Call.get("/v1/kv" + Paths.query(query))))));
     }
 
     /** Deletes every key that begins with a prefix, which must not be empty. */

@@ -13,6 +13,7 @@ import java.util.stream.StreamSupport;
 
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.client.http.KeyPage;
 
 /**
  * Iterates over the entries of a scan. The next page is fetched when the previous one is used up, so only one page is
@@ -23,7 +24,7 @@ final class Pages extends Spliterators.AbstractSpliterator<Entry> {
             + " or, until `ashlar finalize`, whose value has more than 1 MiB";
 
     private final Scan scan;
-    private final Function<Map<String, String>, JsonValue> page;
+    private final Function<Map<String, String>, KeyPage> page;
     private final Deque<Entry> entries = new ArrayDeque<>();
     private String cursor = "";
     private boolean isPinned;
@@ -31,7 +32,7 @@ final class Pages extends Spliterators.AbstractSpliterator<Entry> {
     private boolean hasOmitted;
 
     /** @param page fetches the page for a query */
-    Pages(Scan scan, Function<Map<String, String>, JsonValue> page) {
+    Pages(Scan scan, Function<Map<String, String>, KeyPage> page) {
         super(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.DISTINCT | Spliterator.NONNULL);
         this.scan = scan;
         this.page = page;
@@ -49,20 +50,20 @@ final class Pages extends Spliterators.AbstractSpliterator<Entry> {
     @Override
     public boolean tryAdvance(Consumer<? super Entry> action) {
         while (entries.isEmpty() && !last) {
-            JsonValue next = page.apply(scan.query(cursor, isPinned));
-            hasOmitted |= next.path("omitted").asBoolean();
+            KeyPage next = page.apply(scan.query(cursor, isPinned));
+            hasOmitted |= next.omits();
             if (hasOmitted && !scan.skips()) {
                 throw new AshlarException(
                         "incomplete",
                         0,
                         "the scan would lack a key: " + UNLISTABLE + ". Scan.skippingUnlistable() lists the others.");
             }
-            for (JsonValue item : next.path("items")) {
-                entries.add(entry(item));
+            for (KeyPage.Key key : next.keys()) {
+                entries.add(new Entry(key.name(), key.value(), key.revision(), key.contentType()));
             }
-            isPinned = next.path("snapshot").asBoolean();
-            cursor = next.path("cursor").asText("");
-            last = next.path("cursor").isNull() || cursor.isEmpty();
+            isPinned = next.isSnapshot();
+            cursor = next.cursor();
+            last = cursor.isEmpty();
         }
         if (entries.isEmpty()) {
             return false;
@@ -71,7 +72,7 @@ final class Pages extends Spliterators.AbstractSpliterator<Entry> {
         return true;
     }
 
-    /** Parses an item of the response to a scan, a transaction or a watch. */
+    /** Parses an item of the response to a transaction or a watch. */
     static Entry entry(JsonValue item) {
         return entry(item.path("key").asText(), item);
     }

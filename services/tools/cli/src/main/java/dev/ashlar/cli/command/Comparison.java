@@ -11,6 +11,7 @@ import java.util.Map;
 import dev.ashlar.cli.bulk.BulkItem;
 import dev.ashlar.cli.output.ValuePreview;
 import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.KeyPage;
 import dev.ashlar.client.http.LockKeys;
 
 /**

@@ -24,6 +24,7 @@ import dev.ashlar.cli.output.Counted;
 import dev.ashlar.cli.output.OutputLines;
 import dev.ashlar.cli.output.ValuePreview;
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.client.http.KeyPage;
 import dev.ashlar.client.http.LockKeys;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.syntax.Given;

@@ -3,6 +3,8 @@ package dev.ashlar.cli.command;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.ashlar.client.http.KeyPage;
+
 /**
  * Lists one level of slash-separated keys, like a directory: under {@code app/}, the key {@code app/db/url} appears as
  * the folder {@code app/db/}. Each request starts after the last folder seen, so at most one page of a large folder's

@@ -9,6 +9,7 @@ import dev.ashlar.cli.ExitCode;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
+import dev.ashlar.client.http.KeyPage;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
 import dev.ashlar.common.Limits;

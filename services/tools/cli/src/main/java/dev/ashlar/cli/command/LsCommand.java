@@ -15,6 +15,7 @@ import dev.ashlar.cli.output.OutputLines;
 import dev.ashlar.cli.output.Table;
 import dev.ashlar.cli.output.ValuePreview;
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.client.http.KeyPage;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 

@@ -1,4 +1,4 @@
-package dev.ashlar.cli.command;
+package dev.ashlar.client.http;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -8,9 +8,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 
-import dev.ashlar.client.http.Answer;
-import dev.ashlar.client.http.JsonValue;
-
 /**
  * One response of {@code GET /v1/kv}. It is read without a tree of JSON values, since it has up to 10,000 keys.
  *
@@ -18,7 +15,7 @@ import dev.ashlar.client.http.JsonValue;
  * @param cursor empty on the last page
  * @param omits whether the store has left out a key
  */
-record KeyPage(List<Key> keys, long count, String cursor, boolean isSnapshot, boolean omits) {
+public record KeyPage(List<Key> keys, long count, String cursor, boolean isSnapshot, boolean omits) {
     /**
      * A listed key.
      *
@@ -26,12 +23,13 @@ record KeyPage(List<Key> keys, long count, String cursor, boolean isSnapshot, bo
      * @param expiresInMs the time until the key expires by its TTL or its lease; -1 if it has neither
      */
     @SuppressWarnings("ArrayRecordComponent") // Keys are never compared.
-    record Key(String name, byte[] value, long revision, String contentType, long expiresInMs, boolean isLeased) {
-        boolean hasValue() {
+    public record Key(
+            String name, byte[] value, long revision, String contentType, long expiresInMs, boolean isLeased) {
+        public boolean hasValue() {
             return value != NO_VALUE;
         }
 
-        boolean expires() {
+        public boolean expires() {
             return expiresInMs >= 0;
         }
     }
@@ -40,7 +38,7 @@ record KeyPage(List<Key> keys, long count, String cursor, boolean isSnapshot, bo
     private static final byte[] NO_VALUE = {};
 
     /** Throws {@code not_understood} unless the body is a JSON object with {@code items}. */
-    static KeyPage of(Answer response) {
+    public static KeyPage of(Answer response) {
         try (JsonParser json = JSON.createParser(response.body())) {
             List<Key> keys = null;
             long count = 0;
