@@ -23,7 +23,7 @@ public record Scan(
         int pageItems,
         boolean skips,
         boolean snapshot) {
-    private static final int PAGE_ITEMS = 500;
+    private static final int PAGE_ITEMS = 5_000;
 
     public Scan {
         if (pageItems < 1 || pageItems > Limits.SCAN_LIMIT_MAX) {
@@ -56,7 +56,7 @@ public record Scan(
         return new Scan(prefix, from, to, reverse, true, pageItems, skips, snapshot);
     }
 
-    /** Returns this scan with another page size. The default is 500. */
+    /** Returns this scan with another page size. The default is 5,000; a page also ends at 4 MiB. */
     public Scan pages(int items) {
         return new Scan(prefix, from, to, reverse, keysOnly, items, skips, snapshot);
     }

@@ -192,7 +192,7 @@ class CallsAndResultsTest {
                 .map(Entry::key)
                 .toList();
         assertThat(keys).containsExactly("c");
-        assertThat(last().uri()).isEqualTo("/v1/kv?prefix=p&reverse=true&keys_only=true&limit=500&cursor=c1");
+        assertThat(last().uri()).isEqualTo("/v1/kv?prefix=p&reverse=true&keys_only=true&limit=5000&cursor=c1");
     }
 
     @Test
