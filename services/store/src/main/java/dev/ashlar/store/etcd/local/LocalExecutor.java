@@ -21,7 +21,8 @@ import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * Executes requests of etcd's API on the local replica: all of them on the leader, and ranges and lists of leases on a follower. On event loops.
+ * Executes requests of etcd's API on the local replica: all of them on the leader, and ranges and lists of leases on
+ * a follower. On event loops.
  *
  * <ol>
  *   <li>A read first passes a read barrier, so it is linearizable, and its user has the rights of now. A serializable
