@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
-import java.util.zip.CRC32C;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -394,23 +393,8 @@ public class Keyspace {
     }
 
     private int hashAt(long revision) throws IOException {
-        CRC32C checksum = new CRC32C();
-        // Clients take 0 for a missing checksum. Without this byte, an empty keyspace would have the checksum 0.
-        checksum.update(1);
-        RangeRequest.Builder rest = RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO);
-        if (revision < counters.getRevision()) {
-            rest.setRevision(revision);
-        }
-        boolean hasMore = true;
-        while (hasMore) {
-            budget.begin();
-            Applied part = part(rest.build());
-            hasMore = ((RangeResponse) part.answer()).getMore();
-            EncodedRange keys = EncodedRange.of(part.encodedKvs());
-            keys.forEach(checksum::update);
-            rest.setKey(keys.nextKey());
-        }
-        return (int) checksum.getValue();
+        checkThatOpen();
+        return KeyHash.of(versions, budget, revision < counters.getRevision() ? revision : 0);
     }
 
     private Applied answered(Message answer) {

@@ -229,7 +229,7 @@ public final class ListEncoder {
         return isCanonical;
     }
 
-    /** Writes the bytes of {@link Versions#keyValue} with a value, without building the message. */
+    /** Writes an element of the list. */
     private void write(ByteString key, KeyVersionOrBuilder version, ByteString value, int messageBytes)
             throws IOException {
         if (out.spaceLeft() < fieldBytes(messageBytes)) {
@@ -241,21 +241,27 @@ public final class ListEncoder {
         }
         out.writeRawByte(LISTED_TAG);
         out.writeUInt32NoTag(messageBytes);
-        write(KeyValue.KEY_FIELD_NUMBER, key);
-        write(KeyValue.CREATE_REVISION_FIELD_NUMBER, version.getCreateRevision());
-        write(KeyValue.MOD_REVISION_FIELD_NUMBER, version.getModRevision());
-        write(KeyValue.VERSION_FIELD_NUMBER, version.getVersion());
-        write(KeyValue.VALUE_FIELD_NUMBER, value);
-        write(KeyValue.LEASE_FIELD_NUMBER, version.getLease());
+        writeFields(out, key, version, value);
     }
 
-    private void write(int field, ByteString bytes) throws IOException {
+    /** Writes the bytes of {@link Versions#keyValue} with a value, without building the message. */
+    static void writeFields(CodedOutputStream out, ByteString key, KeyVersionOrBuilder version, ByteString value)
+            throws IOException {
+        write(out, KeyValue.KEY_FIELD_NUMBER, key);
+        write(out, KeyValue.CREATE_REVISION_FIELD_NUMBER, version.getCreateRevision());
+        write(out, KeyValue.MOD_REVISION_FIELD_NUMBER, version.getModRevision());
+        write(out, KeyValue.VERSION_FIELD_NUMBER, version.getVersion());
+        write(out, KeyValue.VALUE_FIELD_NUMBER, value);
+        write(out, KeyValue.LEASE_FIELD_NUMBER, version.getLease());
+    }
+
+    private static void write(CodedOutputStream out, int field, ByteString bytes) throws IOException {
         if (!bytes.isEmpty()) {
             out.writeBytes(field, bytes);
         }
     }
 
-    private void write(int field, long number) throws IOException {
+    private static void write(CodedOutputStream out, int field, long number) throws IOException {
         if (number != 0) {
             out.writeInt64(field, number);
         }
