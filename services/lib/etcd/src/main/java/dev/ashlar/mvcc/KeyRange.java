@@ -67,11 +67,15 @@ public record KeyRange(ByteString key, ByteString end) {
         return rows.from(kind, isOneKey() ? key.concat(ZERO) : end);
     }
 
-    /** The order of keys. Protobuf's own comparator makes two virtual calls for each byte, and keys share long prefixes. */
+    /** The order of keys. Protobuf's own comparator allocates two iterators for each comparison. */
     public static int compare(ByteString one, ByteString other) {
-        int at = one.asReadOnlyByteBuffer().mismatch(other.asReadOnlyByteBuffer());
-        return at < 0 || at == one.size() || at == other.size()
-                ? Integer.compare(one.size(), other.size())
-                : Byte.compareUnsigned(one.byteAt(at), other.byteAt(at));
+        int common = Math.min(one.size(), other.size());
+        for (int i = 0; i < common; i++) {
+            int order = Byte.compareUnsigned(one.byteAt(i), other.byteAt(i));
+            if (order != 0) {
+                return order;
+            }
+        }
+        return Integer.compare(one.size(), other.size());
     }
 }

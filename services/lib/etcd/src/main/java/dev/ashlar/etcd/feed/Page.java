@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.feed;
 
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +44,9 @@ public final class Page {
     private final DeliveryQueue queue;
     private long usedBytes;
 
+    /** The hash of each event's key above the event's index, sorted. Null until a second key is searched. */
+    private long[] byHash;
+
     /** The last search and its result, since many watches have the same range. Null before the first. */
     private KeyRange searched;
 
@@ -72,10 +76,26 @@ public final class Page {
         if (searched == null
                 || !searched.key().equals(range.key())
                 || !searched.end().equals(range.end())) {
+            found = range.isOneKey() && searched != null ? eventsOf(range.key()) : index.find(range.key(), range::contains);
             searched = range;
-            found = index.find(range.key(), range::contains);
         }
         return found.get(0, found.length());
+    }
+
+    /** Sorting the hashes costs far less than sorting the keys, which only a range needs. */
+    private BitSet eventsOf(ByteString key) {
+        List<Event> events = changes.events();
+        if (byHash == null) {
+            byHash = new long[events.size()];
+            Arrays.setAll(byHash, i -> (long) events.get(i).getKv().getKey().hashCode() << Integer.SIZE | i);
+            Arrays.sort(byHash);
+        }
+        BitSet equal = new BitSet();
+        int first = KeyIndex.countWhile(byHash.length, i -> byHash[i] >> Integer.SIZE < key.hashCode());
+        for (int i = first; i < byHash.length && byHash[i] >> Integer.SIZE == key.hashCode(); i++) {
+            equal.set((int) byHash[i], events.get((int) byHash[i]).getKv().getKey().equals(key));
+        }
+        return equal;
     }
 
     /** Number of an event among the changes of its revision. */
