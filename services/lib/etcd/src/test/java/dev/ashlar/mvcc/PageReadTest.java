@@ -17,6 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import dev.ashlar.etcd.proto.Cleaning;
 import dev.ashlar.etcd.proto.CompactionRequest;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
+import dev.ashlar.etcd.proto.HashKVRequest;
+import dev.ashlar.etcd.proto.HashKVResponse;
 import dev.ashlar.etcd.proto.HashResponse;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.PutRequest;
@@ -191,6 +193,16 @@ class PageReadTest {
         HashResponse hash = (HashResponse) Keyspace.view(table, 0).hash().answer();
 
         assertThat(hash.getHash()).isEqualTo((int) expected.getValue());
+
+        HashKVRequest then = HashKVRequest.newBuilder()
+                .setRevision(Keyspace.view(table, 0).revision())
+                .build();
+        deletePrefix("key2");
+        for (int i = 0; i < 3_000; i += 7) {
+            put(ByteString.copyFromUtf8("key" + i), 3);
+        }
+        assertThat(((HashKVResponse) Keyspace.view(table, 0).hash(then).answer()).getHash())
+                .isEqualTo(hash.getHash());
     }
 
     private static RequestOp.Builder putStep(String key) {

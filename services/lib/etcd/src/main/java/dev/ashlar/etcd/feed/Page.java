@@ -76,7 +76,9 @@ public final class Page {
         if (searched == null
                 || !searched.key().equals(range.key())
                 || !searched.end().equals(range.end())) {
-            found = range.isOneKey() && searched != null ? eventsOf(range.key()) : index.find(range.key(), range::contains);
+            found = range.isOneKey() && searched != null
+                    ? eventsOf(range.key())
+                    : index.find(range.key(), range::contains);
             searched = range;
         }
         return found.get(0, found.length());
@@ -93,7 +95,9 @@ public final class Page {
         BitSet equal = new BitSet();
         int first = KeyIndex.countWhile(byHash.length, i -> byHash[i] >> Integer.SIZE < key.hashCode());
         for (int i = first; i < byHash.length && byHash[i] >> Integer.SIZE == key.hashCode(); i++) {
-            equal.set((int) byHash[i], events.get((int) byHash[i]).getKv().getKey().equals(key));
+            equal.set(
+                    (int) byHash[i],
+                    events.get((int) byHash[i]).getKv().getKey().equals(key));
         }
         return equal;
     }
