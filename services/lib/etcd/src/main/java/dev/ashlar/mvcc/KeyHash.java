@@ -41,6 +41,7 @@ final class KeyHash {
             rest = hash.batch.isEmpty() ? rest : rest.after(hash.batch.getLast().key());
             hash.batch.clear();
             hash.limit = new StepLimit(BATCH_KEYS, BATCH_BYTES);
+            budget.checkThatClientWaits();
             budget.begin();
             if (revision == 0) {
                 versions.peekNewest(rest, hash::take);

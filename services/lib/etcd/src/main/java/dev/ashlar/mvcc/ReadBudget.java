@@ -163,7 +163,13 @@ public final class ReadBudget {
         if (++rows > rowsMax) {
             throw EtcdError.TOO_MANY_KEYS.exception();
         }
-        if (rows % CHECK_EVERY_ROWS == 0 && isAbandoned.getAsBoolean()) {
+        if (rows % CHECK_EVERY_ROWS == 0) {
+            checkThatClientWaits();
+        }
+    }
+
+    void checkThatClientWaits() {
+        if (isAbandoned.getAsBoolean()) {
             throw EtcdError.TIMEOUT.exception();
         }
     }

@@ -28,6 +28,7 @@ import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class PageReadTest {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
@@ -203,6 +204,17 @@ class PageReadTest {
         }
         assertThat(((HashKVResponse) Keyspace.view(table, 0).hash(then).answer()).getHash())
                 .isEqualTo(hash.getHash());
+    }
+
+    @Test
+    void aHashOfLargeValuesEndsWhenItsClientHasGone() throws IOException {
+        for (int i = 0; i < 30; i++) {
+            put(ByteString.copyFromUtf8("key" + i), 100_000);
+        }
+        int[] checks = {0};
+        Keyspace view = Keyspace.view(table, 0).until(() -> ++checks[0] > 1);
+
+        assertThatThrownBy(view::hash).isInstanceOf(EtcdException.class);
     }
 
     private static RequestOp.Builder putStep(String key) {
