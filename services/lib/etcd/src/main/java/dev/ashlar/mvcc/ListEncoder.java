@@ -31,8 +31,8 @@ import dev.ashlar.etcd.proto.RangeResponse;
  */
 public final class ListEncoder {
     /**
-     * Limit for the arrays of a list, unless one key needs more. A native executable maps new pages for each large
-     * array, and unmaps them at the next collection, which would take a fifth of the list's CPU time.
+     * Limit for the arrays of a list, unless one key needs more. A native executable maps new pages for each array
+     * above 128 KiB, and unmaps them at the next collection, which would take a fifth of the list's CPU time.
      */
     public static final int PIECE_BYTES_MAX = 60 << 10;
 

@@ -24,7 +24,7 @@ final class PageText {
 
     /**
      * Number of buffered characters at which the text is encoded into a byte array and the buffer is cleared. This
-     * keeps arrays small: a GraalVM native executable maps new memory for each large array.
+     * keeps arrays small: a GraalVM native executable maps new memory for each array above 128 KiB.
      */
     private static final int TEXT_CHARS_MAX = 16 << 10;
 
