@@ -60,13 +60,15 @@ manifests: jdk
 	$(PACKAGE) -pl $(SERVICES) -am
 	$(MVN) -q -Dquick test -pl services/tests/acceptance -am -Dtest=ManifestDriftTest -Dsurefire.failIfNoSpecifiedTests=false -Dashlar.manifests.write=true
 
+OR_ADVISE = || { echo 'At least one image was not pushed. If the registry has no TLS, add PLAIN_HTTP=true.' >&2; exit 1; }
+
 images: jdk $(if $(NATIVE),$(NATIVE_STAMP))
 	@echo "Packaging the store and the coordinator, and pushing them to $(REGISTRY), which can take some minutes"
 ifneq ($(NATIVE),)
 	@echo "Images of the native executables built with: $(BUILT_WITH)"
-	JAVA_HOME="$(JDK)" bin/native images $(NATIVE_ARGS) $(IMAGE_ARGS)
+	@JAVA_HOME="$(JDK)" bin/native images $(NATIVE_ARGS) $(IMAGE_ARGS) $(OR_ADVISE)
 else
-	$(PACKAGE) -pl $(SERVICES) -am $(IMAGE_ARGS) -Dquarkus.jib.platforms=$(PLATFORMS)
+	@$(PACKAGE) -pl $(SERVICES) -am $(IMAGE_ARGS) -Dquarkus.jib.platforms=$(PLATFORMS) $(OR_ADVISE)
 endif
 	@echo "Pushed $(REGISTRY)/$(IMAGE_PREFIX)store:$(TAG) and $(REGISTRY)/$(IMAGE_PREFIX)coordinator:$(TAG)"
 
