@@ -31,7 +31,7 @@ class CiCoverageTest {
     @Test
     void everySuiteRuns() {
         List<String> covered = suitesThatRun();
-        assertThat(steps).containsSubsequence("\nmake test\n", "\nmake test SUITE=rest\n");
+        assertThat(steps).contains("\nmake test\nmake test SUITE=rest\n");
         covered.addAll(List.of("default", "all", "modules", "acceptance"));
         assertThat(tagsOf("faults")).containsAll(tagsOf("campaigns"));
         covered.add("campaigns");

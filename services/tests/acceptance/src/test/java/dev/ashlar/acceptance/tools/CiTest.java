@@ -72,32 +72,6 @@ class CiTest {
     }
 
     @Test
-    void anIdleJobRunsBesideTheStepsAtTheLowestPriority() throws Exception {
-        Ended ended = script("""
-                . .ci/common; begin run; mkfifo later
-                start_idle_job sh -c 'cat later; echo "priority $(nice)"; false'
-                step sh -c 'echo beside > later'
-                step await_idle_job
-                """);
-
-        assertThat(ended.code()).as(ended.text()).isZero();
-        assertThat(ended.text()).contains("\nbeside\npriority 19\n");
-    }
-
-    @Test
-    void aStoppedIdleJobLeavesNoChild() throws Exception {
-        Ended ended = script("""
-                . .ci/common; begin run; mkfifo child never
-                start_idle_job sh -c 'cat never > child; true'
-                exec 3< child
-                stop_idle_job
-                cat <&3 && echo 'the child has ended'
-                """);
-
-        assertThat(ended.text()).contains("the child has ended");
-    }
-
-    @Test
     void theOtherPartsRunAfterAFailure() throws Exception {
         Ended ended = script(".ci/long");
 
@@ -136,7 +110,7 @@ class CiTest {
 
         assertThat(ended.code()).as(ended.text()).isZero();
         assertThat(ended.text())
-                .contains("ran test SUITE=release", "ran test SUITE=faults")
+                .contains("ran test SUITE=rest", "ran test SUITE=faults")
                 .doesNotContain("ran demo");
         assertThat(ended.text().lines().toList().getLast()).contains("make demo", "needs the test cluster");
     }
