@@ -47,30 +47,30 @@ public class Calls implements QuarkusApplication {
         File value = Files.writeString(Files.createTempFile("value", ""), "hello").toFile();
         value.deleteOnExit();
 
-        expect(KEY, keys.put(KEY, value, null, "*", null, null, null).getKey());
-        expect(412, statusOf(() -> keys.put(KEY, value, null, "*", null, null, null)));
+        expect(KEY, keys.put(KEY, value, null, "*", null, null, null, null, null).getKey());
+        expect(412, statusOf(() -> keys.put(KEY, value, null, "*", null, null, null, null, null)));
         File read = keys.get(KEY, null, null, null, null, null);
         read.deleteOnExit();
         expect("hello", Files.readString(read.toPath()));
 
         String transaction = """
                 {"if": [{"key": "%s", "exists": true}], "then": [{"op": "put", "key": "%sb", "text": "b"}]}""";
-        expect(true, keys.transaction(json.readValue(transaction.formatted(KEY, PREFIX), Transaction.class), null, null)
+        expect(true, keys.transaction(json.readValue(transaction.formatted(KEY, PREFIX), Transaction.class), null, null, null)
                 .getSucceeded());
         String batch = """
                 {"items": [{"op": "put", "key": "%sc", "text": "c"}]}""";
-        keys.batch(json.readValue(batch.formatted(PREFIX), Batch.class), null);
+        keys.batch(json.readValue(batch.formatted(PREFIX), Batch.class), null, null, null);
 
         Page first = keys.scan(PREFIX, null, null, 2, null, null, null, null, null, null, null);
         expect(List.of(KEY, PREFIX + "b"), names(first));
         expect(List.of(PREFIX + "c"), names(keys.scan(PREFIX, null, null, 2, first.getCursor(), null, null, null, null, null, null)));
 
-        expect(true, locks.lock(KEY, new LockRequest().owner("one"), null).getAcquired());
-        expect(409, statusOf(() -> locks.lock(KEY, new LockRequest().owner("two"), null)));
+        expect(true, locks.lock(KEY, new LockRequest().owner("one"), null, null, null).getAcquired());
+        expect(409, statusOf(() -> locks.lock(KEY, new LockRequest().owner("two"), null, null, null)));
 
         String keyspace = System.getenv("ASHLAR_KEYSPACE");
         String lease = leases.grantLease(keyspace, new LeaseRequest().ttl("1h")).getId();
-        keyspaces.putInKeyspace(keyspace, KEY, value, null, null, null, null, null, lease);
+        keyspaces.putInKeyspace(keyspace, KEY, value, null, null, null, null, null, null, null, lease);
         leases.renewLease(keyspace, lease);
         expect(List.of(KEY), names(keyspaces.scanInKeyspace(keyspace, PREFIX, null, null, null, null, null, null, null, null, null, null)));
         leases.revokeLease(keyspace, lease);
