@@ -1,5 +1,6 @@
 # What the routes outside of quarkus-rest take and answer; the build adds the others, and what ApiDocument says. See docs/openapi.
 # Client generators misread oneOf, anyOf, enums of booleans and */*, so rules between fields are in the descriptions.
+# Generated clients take parameters by position, so a new parameter goes last.
 openapi: 3.1.0
 info:
   title: Ashlar store
@@ -73,9 +74,9 @@ paths:
         - $ref: '#/components/parameters/ifNoneMatch'
         - $ref: '#/components/parameters/ifMatch'
         - $ref: '#/components/parameters/idempotencyKey'
-        - $ref: '#/components/parameters/replay'
         - $ref: '#/components/parameters/fencing'
         - $ref: '#/components/parameters/fencingLease'
+        - $ref: '#/components/parameters/replay'
       requestBody:
         required: true
         description: At most 1 MiB. Any Content-Type is accepted, and stored with the value
@@ -106,9 +107,9 @@ paths:
         - $ref: '#/components/parameters/ifNoneMatch'
         - $ref: '#/components/parameters/ifMatch'
         - $ref: '#/components/parameters/idempotencyKey'
-        - $ref: '#/components/parameters/replay'
         - $ref: '#/components/parameters/fencing'
         - $ref: '#/components/parameters/fencingLease'
+        - $ref: '#/components/parameters/replay'
       responses:
         '204':
           description: Deleted
@@ -136,9 +137,9 @@ paths:
         - {name: ttl, in: query, required: true, description: From 1s to 8760h, schema: {$ref: '#/components/schemas/Duration'}, example: 30s}
         - $ref: '#/components/parameters/ifMatch'
         - $ref: '#/components/parameters/idempotencyKey'
-        - $ref: '#/components/parameters/replay'
         - $ref: '#/components/parameters/fencing'
         - $ref: '#/components/parameters/fencingLease'
+        - $ref: '#/components/parameters/replay'
       responses:
         '200': {$ref: '#/components/responses/written'}
         '409': {$ref: '#/components/responses/conflict'}
@@ -211,9 +212,9 @@ paths:
       description: 'One JSON document, or with application/x-ndjson a stream of items whose results are streamed back line by line, always with status 200.'
       tags: [keys]
       parameters:
-        - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/fencing'
         - $ref: '#/components/parameters/fencingLease'
+        - $ref: '#/components/parameters/idempotencyKey'
       requestBody:
         required: true
         content:
@@ -419,12 +420,12 @@ paths:
       tags: [locks]
       parameters:
         - {name: owner, in: query, schema: {$ref: '#/components/schemas/Owner'}}
+        - $ref: '#/components/parameters/fencing'
+        - $ref: '#/components/parameters/fencingLease'
         - name: Ashlar-Force
           in: header
           description: Records the release as the event lock_forced
           schema: {type: string, enum: ['true', 'false']}
-        - $ref: '#/components/parameters/fencing'
-        - $ref: '#/components/parameters/fencingLease'
       requestBody:
         required: false
         content:
@@ -754,8 +755,8 @@ paths:
         - {name: end_leases, in: query, description: 'Ends the leases of clients that came early, and deletes their keys. Otherwise a lease refuses the restore', schema: {$ref: '#/components/schemas/Flag'}}
         - {name: missing, in: query, description: Creates up to 64 missing keys in a keyspace that is in use, schema: {$ref: '#/components/schemas/Flag'}}
         - {name: count, in: query, description: 'Only counts a page of keys, also in a closed keyspace. The page begins after the key of the first row', schema: {$ref: '#/components/schemas/Flag'}}
-        - {name: ttls, in: query, description: 'Refuses the request unless the cluster restores the ttls of rows', schema: {$ref: '#/components/schemas/Flag'}}
         - {name: number, in: query, description: 'The number of the keyspace; a keyspace with another number counts as missing', schema: {type: integer, minimum: 0, maximum: 2147483647}}
+        - {name: ttls, in: query, description: 'Refuses the request unless the cluster restores the ttls of rows', schema: {$ref: '#/components/schemas/Flag'}}
       requestBody:
         required: false
         content:

@@ -70,7 +70,7 @@ public class Calls implements QuarkusApplication {
 
         String keyspace = System.getenv("ASHLAR_KEYSPACE");
         String lease = leases.grantLease(keyspace, new LeaseRequest().ttl("1h")).getId();
-        keyspaces.putInKeyspace(keyspace, KEY, value, null, null, null, null, null, null, null, lease);
+        keyspaces.putInKeyspace(keyspace, KEY, value, null, null, null, null, null, lease, null, null);
         leases.renewLease(keyspace, lease);
         expect(List.of(KEY), names(keyspaces.scanInKeyspace(keyspace, PREFIX, null, null, null, null, null, null, null, null, null, null)));
         leases.revokeLease(keyspace, lease);

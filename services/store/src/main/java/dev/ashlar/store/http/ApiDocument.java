@@ -36,6 +36,9 @@ public class ApiDocument implements OASFilter {
 
     private static final Map<String, String> OF_A_KEYSPACE = Map.of("409", "conflict");
 
+    /** The index of {@code lease} among a put's parameters. Generated clients take parameters by position. */
+    private static final int LEASE_POSITION = 5;
+
     private static final List<String> FOR_KEYS = CallPath.all().stream()
             .filter(path -> path.inKeyspace() == InKeyspace.ALSO)
             .map(CallPath::template)
@@ -60,8 +63,9 @@ public class ApiDocument implements OASFilter {
         Operation put = document.getPaths()
                 .getPathItem(inKeyspace(HttpCall.PUT_KEY.path()))
                 .getPUT();
-        put.addParameter(OASFactory.createParameter().ref("lease"))
-                .responses(with(put.getResponses(), Map.of("404", "notFound")));
+        List<Parameter> ofPut = new ArrayList<>(put.getParameters());
+        ofPut.add(LEASE_POSITION, OASFactory.createParameter().ref("lease"));
+        put.parameters(ofPut).responses(with(put.getResponses(), Map.of("404", "notFound")));
     }
 
     /** The path of a call in a keyspace. A path cannot have two parameters called {@code name}. */
