@@ -402,6 +402,17 @@ public class CoordinatorNode {
                 .toList();
     }
 
+    /**
+     * Whether the members let a new cluster begin with the data format. An absent member does not count, since it would
+     * prevent the restore of every checkpoint of that format.
+     */
+    private boolean mayBeginWith(int format) {
+        return members().stream()
+                .allMatch(member -> member.equals(self().toString())
+                        || peers.dataFormat(member) >= format
+                        || peers.isAbsent(member));
+    }
+
     private String httpAddress() {
         return PeerRules.address(config.advertiseHost(), httpPort);
     }
@@ -420,7 +431,7 @@ public class CoordinatorNode {
                 int newest = DataDirectory.newestFormat();
                 running.control()
                         .coordinatorsRead(
-                                membersBelow(newest).isEmpty() ? newest : 0,
+                                mayBeginWith(newest) ? newest : 0,
                                 membersBelow(DataDirectory.FORMAT_AT_FIRST));
                 running.control().tick();
                 hurrySeeding();

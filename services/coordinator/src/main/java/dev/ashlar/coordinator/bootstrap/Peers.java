@@ -167,6 +167,11 @@ public final class Peers {
                 .orElse(0);
     }
 
+    /** Whether a node has never responded, although a round of requests has ended. */
+    public boolean isAbsent(String nodeId) {
+        return askedMs.get() != Long.MIN_VALUE && known(nodeId).isEmpty();
+    }
+
     private Optional<Known> known(String nodeId) {
         StoreId id = StoreId.parse(nodeId);
         return Optional.ofNullable(byName.get(id.name()))

@@ -471,7 +471,7 @@ public final class Control {
     /**
      * Sets what the coordinators read.
      *
-     * @param format the newest data format that all of them read
+     * @param format the newest data format with which they let a new cluster begin
      * @param older those that are not known to read data format 4
      */
     public void coordinatorsRead(int format, List<String> older) {
