@@ -104,7 +104,7 @@ final class CheckpointWriter {
      * which the seeding deletes, and keys that have expired since. So only the converted file can prove that keys are
      * missing, or that none is.
      */
-    void check(String name, KeyspaceRows.Count found) throws IOException, InterruptedException {
+    void check(String name, KeyspaceRows.Count found, Request request) throws IOException, InterruptedException {
         long fewer = savedKeys(name) + addedRecords(name, backup) - found.keys();
         if (fewer <= 0 || (isKeyTable(name) && mayHaveExpired(fewer))) {
             return;
@@ -119,7 +119,8 @@ final class CheckpointWriter {
         } catch (Conversion.ImpossibleException impossible) {
             throw new RefusedException("the keyspace " + name + " has " + fewer + " keys fewer than the checkpoint"
                     + " lists, so the keys stay closed until it is known that those have expired: "
-                    + impossible.getMessage() + ". Then repeat the restore.");
+                    + impossible.getMessage() + ". Then "
+                    + (request.isJob() ? "repeat the restore" : "run " + request.resumeCommand()) + ".");
         }
     }
 

@@ -383,7 +383,7 @@ public final class Restore {
                     hasWrittenKv && name.equals(Contents.DEFAULT) ? logical().keysOfDefault() : Long.MAX_VALUE;
             tally.etcdKeys += Math.min(savedMax, found.keys());
         } else if (found.restoreId().equals(checkpoint.get().restoreId)) {
-            checkpoint.get().check(name, found);
+            checkpoint.get().check(name, found, request);
         } else {
             throw new KeyspaceRows.DeletedException(name);
         }

@@ -82,9 +82,9 @@ class RestoreCountTest {
 
             Ran restore = AshlarCli.runInProcess(withoutScratch, "restore", checkpoint);
 
-            assertThat(restore.ends(3)).contains("the keyspace team has 1 keys fewer", "ASHLAR_SORT_DIR");
+            assertThat(restore.ends(3)).contains("the keyspace team has 1 keys fewer", "ASHLAR_SORT_DIR", "--resume");
             checkKeys(target, 503);
-            target.ashlar("restore", checkpoint).ends(0);
+            target.ashlar("restore", checkpoint, "--resume").ends(0);
             checkKeys(target, 200);
         }
     }

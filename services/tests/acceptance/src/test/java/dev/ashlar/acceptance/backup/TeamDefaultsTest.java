@@ -47,6 +47,7 @@ class TeamDefaultsTest {
             source.ashlar("backup", logical).ends(0);
 
             assertThat(limits(source)).isEqualTo(LIMITS);
+            source.cluster().awaitFullyReplicated();
             assertThat(source.ashlar("status", "--check").ends(0))
                     .contains("without a quota: unlimited (no retention)");
             source.cluster()
