@@ -247,6 +247,17 @@ class KeyspaceLockContractTest extends LockContract {
         assertThat(send("GET", root + "/kv/leased", null).body()).isEqualTo("1");
     }
 
+    /** Regression: the put succeeded, and its key had no lease. */
+    @Test
+    void aLeaseWithoutAFenceIsRefused() throws Exception {
+        String lease = json(post(root + "/leases", "{\"ttl\":\"1h\"}")).path("id").asText();
+
+        assertProblem(send("PUT", root + "/kv/unfenced", "1", LEASE, lease), 400, "invalid_argument");
+        assertProblem(send("DELETE", root + "/kv?prefix=unfenced", null, LEASE, lease), 400, "invalid_argument");
+
+        assertProblem(send("GET", root + "/kv/unfenced", null), 404, "not_found");
+    }
+
     @Test
     void theLeaseTellsTheEqualTokensOfARecreatedKeyspaceApart() throws Exception {
         String keyspace = "/v1/keyspaces/recreated";

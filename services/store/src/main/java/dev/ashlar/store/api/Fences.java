@@ -31,11 +31,20 @@ public final class Fences {
 
     private Fences() {}
 
-    /** The fencing token of a request. Throws {@code invalid_argument} if the header is not valid. */
+    /** The fencing token of a request. Throws {@code invalid_argument} if its headers are not valid. */
     public static Optional<FencingToken> of(HttpServerRequest request) {
-        return Optional.ofNullable(request.getHeader(Headers.FENCING))
+        String fencing = request.getHeader(Headers.FENCING);
+        String lease = request.getHeader(Headers.LEASE);
+        // A read names the key's lease in this header, so a writer may expect it to attach one.
+        if (fencing == null && lease != null) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "Ashlar-Lease needs Ashlar-Fencing. Nothing was changed; to attach a key to a lease, put it with"
+                            + " ?lease=ID");
+        }
+        return Optional.ofNullable(fencing)
                 .map(Fences::parse)
-                .map(fence -> new FencingToken(fence.lock(), fence.token(), lease(request.getHeader(Headers.LEASE))));
+                .map(fence -> new FencingToken(fence.lock(), fence.token(), lease(lease)));
     }
 
     /** Parses {@code Ashlar-Lease}; 0 without the header. */

@@ -70,7 +70,7 @@ public class RangeDeletion {
                     "give a prefix to delete the keys that begin with it, or all=true to delete every key");
         }
         for (CharSequence header :
-                new CharSequence[] {HttpHeaders.IF_MATCH, HttpHeaders.IF_NONE_MATCH, Headers.FENCING}) {
+                new CharSequence[] {HttpHeaders.IF_MATCH, HttpHeaders.IF_NONE_MATCH, Headers.FENCING, Headers.LEASE}) {
             if (request.headers().contains(header)) {
                 throw new ApiException(ErrorCode.INVALID_ARGUMENT, header + " is not for the deletion of a range");
             }
