@@ -5,6 +5,7 @@ import collections
 import json
 import os
 import re
+import urllib.error
 import urllib.parse
 import urllib.request
 
@@ -14,19 +15,20 @@ DURATION = re.compile(r"[0-9]{1,12}(ms|s|m|h|d)")
 KEYSPACE = "contract"
 KEYSPACE_NAME = re.compile(r"[a-z]([-a-z0-9]{0,61}[a-z0-9])?")
 LEASE = re.compile(r"[0-9a-fA-F]{1,16}")
+PLAIN_NAME = re.compile(r"[A-Za-z0-9]([A-Za-z0-9/]|%2F){0,63}")
 STORE = re.compile(r"[A-Za-z0-9_-]{1,63}")
 
 # Requests that a schema permits and the contract does not: rules between parameters, and lengths in bytes. What is refused
 # for another reason is a failure: the document promises too much.
 BEYOND_SCHEMAS = [
     ("get|head", r"'max_staleness' needs consistency=stale"),
-    ("get|head|put|transaction|batch|lock|grantLease", r"it must be from [0-9]+\w* to [0-9]+\w*"),
-    ("get|head|put|delete|lock|unlock|lockHolder|transaction|batch", r"not valid Unicode|percent|UTF-8"),
-    ("put|delete", r"with an Idempotency-Key a write takes one condition"),
+    ("get|head|put|renewTtl|transaction|batch|lock|grantLease", r"it must be from [0-9]+\w* to [0-9]+\w*"),
+    ("get|head|put|delete|renewTtl|lock|unlock|lockHolder|transaction|batch", r"not valid Unicode|percent|UTF-8"),
+    ("put|delete|renewTtl", r"with an Idempotency-Key a write takes one condition"),
     # schemathesis writes values of its own into headers, whatever their pattern.
-    ("get|head|put|delete", r"If-(None-)?Match must be ETags"),
-    ("put|delete|transaction|batch|lock|unlock", r"Ashlar-Fencing must be"),
-    ("put|delete|transaction|batch|deleteRange", r"Idempotency-Key (must have 1 to 128 bytes|was used for another)"),
+    ("get|head|put|delete|renewTtl", r"If-(None-)?Match must be ETags"),
+    ("put|delete|renewTtl|transaction|batch|lock|unlock", r"Ashlar-Fencing must be|Ashlar-Lease (must be|needs)"),
+    ("put|delete|renewTtl|transaction|batch|deleteRange", r"Idempotency-Key (must have 1 to 128 bytes|was used for another)"),
     # To a JSON schema 1.0 is an integer.
     ("transaction|batch", r"must be a whole number"),
     # Client generators misread the schemas that could state these rules.
@@ -40,6 +42,7 @@ BEYOND_SCHEMAS = [
     ("scan", r"the cursor (is not|belongs|is too long)"),
     ("watch", r"cursor|'key' and 'prefix' exclude"),
     ("history", r"give a key, or a prefix|it must be from|UTF-8|must have 1 to"),
+    ("history", r"'shard' is '[0-9]+'; it must be a number from 0 to"),
     ("lock|unlock", r"owner must have 1 to 256 bytes"),
     # In the query or in the body: each may be missing, not both.
     ("unlock", r"name the owner in the query"),
@@ -96,16 +99,14 @@ def before_call(context, case, kwargs):
     # A generated name is that of no keyspace.
     operation = (case.operation.definition.raw or {}).get("operationId", "")
     if operation.endswith(("InKeyspace", "Lease")) or operation == "compactKeyspace":
-        if KEYSPACE_NAME.fullmatch(str(case.path_parameters.get("name"))):
-            case.path_parameters["name"] = KEYSPACE
+        keyspace = "keyspace" if "/{keyspace}/" in case.operation.path else "name"
+        if KEYSPACE_NAME.fullmatch(str(case.path_parameters.get(keyspace))):
+            case.path_parameters[keyspace] = KEYSPACE
         # Half of the generated leases are replaced with ones that exist.
         for part, field in ((case.path_parameters, "id"), (case.query or {}, "lease")):
             if isinstance(part.get(field), str) and LEASE.fullmatch(part[field]) and int(part[field], 16) % 2 == 0:
-                part[field] = prepare("POST", "leases")["id"]
-        # A generated key seldom exists, so plain ones are created first.
-        key = str(case.path_parameters.get("key", ""))
-        if operation != "putInKeyspace" and re.fullmatch(r"[A-Za-z0-9]([A-Za-z0-9/]|%2F){0,63}", key):
-            prepare("PUT", "kv/" + key)
+                part[field] = prepare("POST", f"keyspaces/{KEYSPACE}/leases")["id"]
+    create_subject(case, operation)
     if case.operation.path.startswith("/v1/archive"):
         address_archive_call(case)
     store = os.environ.get("CONTRACT_ORDERS_TO")
@@ -115,8 +116,25 @@ def before_call(context, case, kwargs):
                 part[field] = store
 
 
-def prepare(method, path):
-    request = urllib.request.Request(f"{os.environ['CONTRACT_URL']}/v1/keyspaces/{KEYSPACE}/{path}", b"{}",
+def create_subject(case, operation):
+    """A generated key or lock seldom exists, so those with plain names are created first."""
+    call = operation.removesuffix("InKeyspace")
+    root = f"keyspaces/{KEYSPACE}/" if call != operation else ""
+    key, name = (str((case.path_parameters or {}).get(field, "")) for field in ("key", "name"))
+    if call == "renewTtl" and PLAIN_NAME.fullmatch(key):
+        prepare("PUT", f"{root}kv/{key}?ttl=1h")
+    elif root and call != "put" and PLAIN_NAME.fullmatch(key):
+        prepare("PUT", f"{root}kv/{key}")
+    elif call == "lockHolder" and PLAIN_NAME.fullmatch(name):
+        try:
+            prepare("POST", f"{root}locks/{name}", b'{"owner": "worker-1"}')
+        except urllib.error.HTTPError as refused:
+            if refused.code != 409:  # another owner holds it
+                raise
+
+
+def prepare(method, path, body=b"{}"):
+    request = urllib.request.Request(f"{os.environ['CONTRACT_URL']}/v1/{path}", body,
                                      {"Authorization": "Bearer " + os.environ["CONTRACT_TOKEN"]}, method=method)
     with urllib.request.urlopen(request, timeout=30) as response:
         return json.load(response)

@@ -1301,5 +1301,8 @@ components:
       required: [store, replica, kind]
     StoreInfo:
       required: [name, disk_id, zone, state, incarnation, http_address, peer_address, version, last_seen_ms_ago, leaders, replicas, data_bytes, alarms]
+    StoreLoad:
+      properties:
+        keyspaces: {type: [array, 'null'], description: The busiest keyspaces; null if the load is not known}
     CoordinatorInfo:
       required: [name, http_address, leader]
