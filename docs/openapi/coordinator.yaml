@@ -620,6 +620,7 @@ components:
       type: object
       required:
       - to
+      additionalProperties: false
       properties:
         to:
           $ref: "#/components/schemas/StoreName"
@@ -842,6 +843,37 @@ components:
           format: int64
         intent:
           type: string
+    StoreLoad:
+      type: object
+      properties:
+        keyspaces:
+          type:
+          - array
+          - "null"
+          items:
+            $ref: "#/components/schemas/KeyspaceLoad"
+          description: The busiest keyspaces; null if the load is not known
+        reads_per_s:
+          type: number
+          format: double
+        writes_per_s:
+          type: number
+          format: double
+        failed_per_s:
+          type: number
+          format: double
+        p99_ms:
+          type: integer
+          format: int64
+        requests_total:
+          type: integer
+          format: int64
+        failed_total:
+          type: integer
+          format: int64
+        latency_ms_total:
+          type: integer
+          format: int64
     CoordinatorInfo:
       type: object
       required:
@@ -958,34 +990,6 @@ components:
           format: int32
         migration:
           type: string
-    StoreLoad:
-      type: object
-      properties:
-        reads_per_s:
-          type: number
-          format: double
-        writes_per_s:
-          type: number
-          format: double
-        failed_per_s:
-          type: number
-          format: double
-        p99_ms:
-          type: integer
-          format: int64
-        requests_total:
-          type: integer
-          format: int64
-        failed_total:
-          type: integer
-          format: int64
-        latency_ms_total:
-          type: integer
-          format: int64
-        keyspaces:
-          type: array
-          items:
-            $ref: "#/components/schemas/KeyspaceLoad"
     Timeline:
       type: object
       properties:

@@ -135,9 +135,9 @@ paths:
       - $ref: "#/components/parameters/ifNoneMatch"
       - $ref: "#/components/parameters/ifMatch"
       - $ref: "#/components/parameters/idempotencyKey"
-      - $ref: "#/components/parameters/replay"
       - $ref: "#/components/parameters/fencing"
       - $ref: "#/components/parameters/fencingLease"
+      - $ref: "#/components/parameters/replay"
       requestBody:
         required: true
         description: "At most 1 MiB. Any Content-Type is accepted, and stored with\
@@ -189,9 +189,9 @@ paths:
       - $ref: "#/components/parameters/ifNoneMatch"
       - $ref: "#/components/parameters/ifMatch"
       - $ref: "#/components/parameters/idempotencyKey"
-      - $ref: "#/components/parameters/replay"
       - $ref: "#/components/parameters/fencing"
       - $ref: "#/components/parameters/fencingLease"
+      - $ref: "#/components/parameters/replay"
       responses:
         "204":
           description: Deleted
@@ -244,9 +244,9 @@ paths:
         example: 30s
       - $ref: "#/components/parameters/ifMatch"
       - $ref: "#/components/parameters/idempotencyKey"
-      - $ref: "#/components/parameters/replay"
       - $ref: "#/components/parameters/fencing"
       - $ref: "#/components/parameters/fencingLease"
+      - $ref: "#/components/parameters/replay"
       responses:
         "200":
           $ref: "#/components/responses/written"
@@ -421,9 +421,9 @@ paths:
       tags:
       - keys
       parameters:
-      - $ref: "#/components/parameters/idempotencyKey"
       - $ref: "#/components/parameters/fencing"
       - $ref: "#/components/parameters/fencingLease"
+      - $ref: "#/components/parameters/idempotencyKey"
       requestBody:
         required: true
         content:
@@ -841,6 +841,8 @@ paths:
         in: query
         schema:
           $ref: "#/components/schemas/Owner"
+      - $ref: "#/components/parameters/fencing"
+      - $ref: "#/components/parameters/fencingLease"
       - name: Ashlar-Force
         in: header
         description: Records the release as the event lock_forced
@@ -849,8 +851,6 @@ paths:
           enum:
           - "true"
           - "false"
-      - $ref: "#/components/parameters/fencing"
-      - $ref: "#/components/parameters/fencingLease"
       requestBody:
         required: false
         content:
@@ -1658,11 +1658,6 @@ paths:
           \ begins after the key of the first row"
         schema:
           $ref: "#/components/schemas/Flag"
-      - name: ttls
-        in: query
-        description: Refuses the request unless the cluster restores the ttls of rows
-        schema:
-          $ref: "#/components/schemas/Flag"
       - name: number
         in: query
         description: The number of the keyspace; a keyspace with another number counts
@@ -1671,6 +1666,11 @@ paths:
           type: integer
           maximum: 2147483647
           minimum: 0
+      - name: ttls
+        in: query
+        description: Refuses the request unless the cluster restores the ttls of rows
+        schema:
+          $ref: "#/components/schemas/Flag"
       requestBody:
         required: false
         content:
@@ -2103,10 +2103,10 @@ paths:
       - $ref: "#/components/parameters/ifNoneMatch"
       - $ref: "#/components/parameters/ifMatch"
       - $ref: "#/components/parameters/idempotencyKey"
-      - $ref: "#/components/parameters/replay"
       - $ref: "#/components/parameters/fencing"
-      - $ref: "#/components/parameters/fencingLease"
       - $ref: "#/components/parameters/lease"
+      - $ref: "#/components/parameters/fencingLease"
+      - $ref: "#/components/parameters/replay"
       requestBody:
         required: true
         description: "At most 1 MiB. Any Content-Type is accepted, and stored with\
@@ -2161,9 +2161,9 @@ paths:
       - $ref: "#/components/parameters/ifNoneMatch"
       - $ref: "#/components/parameters/ifMatch"
       - $ref: "#/components/parameters/idempotencyKey"
-      - $ref: "#/components/parameters/replay"
       - $ref: "#/components/parameters/fencing"
       - $ref: "#/components/parameters/fencingLease"
+      - $ref: "#/components/parameters/replay"
       responses:
         "204":
           description: Deleted
@@ -2359,9 +2359,9 @@ paths:
         example: 30s
       - $ref: "#/components/parameters/ifMatch"
       - $ref: "#/components/parameters/idempotencyKey"
-      - $ref: "#/components/parameters/replay"
       - $ref: "#/components/parameters/fencing"
       - $ref: "#/components/parameters/fencingLease"
+      - $ref: "#/components/parameters/replay"
       responses:
         "200":
           $ref: "#/components/responses/written"
@@ -2397,9 +2397,9 @@ paths:
       tags:
       - keyspaces
       parameters:
-      - $ref: "#/components/parameters/idempotencyKey"
       - $ref: "#/components/parameters/fencing"
       - $ref: "#/components/parameters/fencingLease"
+      - $ref: "#/components/parameters/idempotencyKey"
       requestBody:
         required: true
         content:
@@ -2830,6 +2830,8 @@ paths:
         in: query
         schema:
           $ref: "#/components/schemas/Owner"
+      - $ref: "#/components/parameters/fencing"
+      - $ref: "#/components/parameters/fencingLease"
       - name: Ashlar-Force
         in: header
         description: Records the release as the event lock_forced
@@ -2838,8 +2840,6 @@ paths:
           enum:
           - "true"
           - "false"
-      - $ref: "#/components/parameters/fencing"
-      - $ref: "#/components/parameters/fencingLease"
       requestBody:
         required: false
         content:
@@ -3976,6 +3976,37 @@ components:
           format: int64
         intent:
           type: string
+    StoreLoad:
+      type: object
+      properties:
+        keyspaces:
+          type:
+          - array
+          - "null"
+          items:
+            $ref: "#/components/schemas/KeyspaceLoad"
+          description: The busiest keyspaces; null if the load is not known
+        reads_per_s:
+          type: number
+          format: double
+        writes_per_s:
+          type: number
+          format: double
+        failed_per_s:
+          type: number
+          format: double
+        p99_ms:
+          type: integer
+          format: int64
+        requests_total:
+          type: integer
+          format: int64
+        failed_total:
+          type: integer
+          format: int64
+        latency_ms_total:
+          type: integer
+          format: int64
     CoordinatorInfo:
       type: object
       required:
@@ -4211,34 +4242,6 @@ components:
           format: int32
         migration:
           type: string
-    StoreLoad:
-      type: object
-      properties:
-        reads_per_s:
-          type: number
-          format: double
-        writes_per_s:
-          type: number
-          format: double
-        failed_per_s:
-          type: number
-          format: double
-        p99_ms:
-          type: integer
-          format: int64
-        requests_total:
-          type: integer
-          format: int64
-        failed_total:
-          type: integer
-          format: int64
-        latency_ms_total:
-          type: integer
-          format: int64
-        keyspaces:
-          type: array
-          items:
-            $ref: "#/components/schemas/KeyspaceLoad"
     Timeline:
       type: object
       properties:

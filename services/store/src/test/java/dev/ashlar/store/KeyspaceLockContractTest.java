@@ -250,7 +250,8 @@ class KeyspaceLockContractTest extends LockContract {
     /** Regression: the put succeeded, and its key had no lease. */
     @Test
     void aLeaseWithoutAFenceIsRefused() throws Exception {
-        String lease = json(post(root + "/leases", "{\"ttl\":\"1h\"}")).path("id").asText();
+        String lease =
+                json(post(root + "/leases", "{\"ttl\":\"1h\"}")).path("id").asText();
 
         assertProblem(send("PUT", root + "/kv/unfenced", "1", LEASE, lease), 400, "invalid_argument");
         assertProblem(send("DELETE", root + "/kv?prefix=unfenced", null, LEASE, lease), 400, "invalid_argument");

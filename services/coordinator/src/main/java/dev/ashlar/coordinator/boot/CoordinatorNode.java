@@ -431,8 +431,7 @@ public class CoordinatorNode {
                 int newest = DataDirectory.newestFormat();
                 running.control()
                         .coordinatorsRead(
-                                mayBeginWith(newest) ? newest : 0,
-                                membersBelow(DataDirectory.FORMAT_AT_FIRST));
+                                mayBeginWith(newest) ? newest : 0, membersBelow(DataDirectory.FORMAT_AT_FIRST));
                 running.control().tick();
                 hurrySeeding();
                 running.control().coordinatorsSilent(silentMembers());

@@ -27,11 +27,10 @@ class ParameterOrderTest {
         Map<String, List<String>> released = parameters(Release.LAST.home().resolve(file));
         Map<String, List<String>> current = parameters(Path.of("../../..", file));
 
-        assertThat(released)
-                .isNotEmpty()
-                .allSatisfy((call, names) -> assertThat(current.get(call).stream().limit(names.size()))
-                        .as(call)
-                        .containsExactlyElementsOf(names));
+        assertThat(released).isNotEmpty().allSatisfy((call, names) -> assertThat(
+                        current.get(call).stream().limit(names.size()))
+                .as(call)
+                .containsExactlyElementsOf(names));
     }
 
     /** The names of each call's parameters, in the generators' order: the required ones first. */
