@@ -42,7 +42,7 @@ BEYOND_SCHEMAS = [
     ("scan", r"the cursor (is not|belongs|is too long)"),
     ("watch", r"cursor|'key' and 'prefix' exclude"),
     ("history", r"give a key, or a prefix|it must be from|UTF-8|must have 1 to"),
-    ("history", r"'shard' is '[0-9]+'; it must be a number from 0 to"),
+    ("history", r"'shard' is '[0-9]+'; it must be a number from 0 to|'after' continues within"),
     ("lock|unlock", r"owner must have 1 to 256 bytes"),
     # In the query or in the body: each may be missing, not both.
     ("unlock", r"name the owner in the query"),

@@ -242,6 +242,9 @@ abstract class LockContract extends Contract {
         assertProblem(acquire("x", "a", ",\"wait\":\"3m\""), 400, "invalid_argument");
         assertProblem(acquire("", "a", ""), 400, "invalid_argument");
         assertProblem(acquire("k".repeat(1025), "a", ""), 414, "key_too_long");
+        assertProblem(
+                post(root + "/locks/x", "{\"owner\":\"a\"}", "Ashlar-Keep-Place", "yes"), 400, "invalid_argument");
+        assertProblem(send("DELETE", root + "/locks/x?owner=a", null, "Ashlar-Force", "1"), 400, "invalid_argument");
         assertProblem(send("PUT", root + "/locks/x", ""), 405, "method_not_allowed");
         assertProblem(send("PUT", root + "/kv/x", "v", "Ashlar-Fencing", "x"), 400, "invalid_argument");
         assertProblem(send("PUT", root + "/kv/x", "v", "Ashlar-Fencing", "x=0"), 400, "invalid_argument");

@@ -130,6 +130,15 @@ public class RouteSupport {
         return Optional.ofNullable(request.getHeader(Headers.IDEMPOTENCY_KEY));
     }
 
+    /** Whether the header is {@code true}. Throws {@code invalid_argument} unless it is that, {@code false} or absent. */
+    public static boolean flag(HttpServerRequest request, CharSequence header) {
+        String value = request.getHeader(header);
+        if (value != null && !value.equals("true") && !value.equals("false")) {
+            throw new ApiException(ErrorCode.INVALID_ARGUMENT, header + " must be true or false. Nothing was changed");
+        }
+        return "true".equals(value);
+    }
+
     public static Optional<FencingToken> fence(HttpServerRequest request) {
         return Fences.of(request);
     }

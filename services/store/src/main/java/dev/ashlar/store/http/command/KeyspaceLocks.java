@@ -184,7 +184,7 @@ public class KeyspaceLocks {
             this.lock = acquisition.lock();
             this.fence = fence;
             this.queue = queue(request, scope, lock.name());
-            this.keepsPlace = keepsPlace(request);
+            this.keepsPlace = RouteSupport.flag(request, Headers.KEEP_PLACE);
             this.endNanos = System.nanoTime() + acquisition.waitMs() * 1_000_000;
             this.over = request.response().closed();
             request.response().closeHandler(gone -> {
@@ -194,14 +194,6 @@ public class KeyspaceLocks {
                 }
                 over = true;
             });
-        }
-
-        private static boolean keepsPlace(HttpServerRequest request) {
-            String header = request.getHeader(Headers.KEEP_PLACE);
-            if (header != null && !header.equals("true") && !header.equals("false")) {
-                throw new ApiException(ErrorCode.INVALID_ARGUMENT, "Ashlar-Keep-Place must be true or false");
-            }
-            return "true".equals(header);
         }
 
         void step() {

@@ -22,6 +22,7 @@ import dev.ashlar.common.key.ShardHash;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.api.AccessRoute;
 import dev.ashlar.store.api.Bodies;
+import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.forward.command.CommandCall;
@@ -105,6 +106,9 @@ public class LockRoute {
         boolean acquire = request.method().equals(HttpMethod.POST);
         boolean release = request.method().equals(HttpMethod.DELETE);
         QueryString query = QueryString.parse(request.query(), release ? Set.of("owner") : Set.of());
+        // Other classes act on these headers. An invalid value must not pass for false.
+        RouteSupport.flag(request, Headers.KEEP_PLACE);
+        RouteSupport.flag(request, "Ashlar-Force");
         Optional<FencingToken> fence = acquire || release
                 ? RouteSupport.fence(request).filter(given -> given.lock().equals(name))
                 : Optional.empty();
