@@ -150,10 +150,12 @@ final class JsonCodec implements Codec {
         JsonWriter writer = unfinished;
         Reservation memory = exchange.account().empty(Resource.RESPONSE_BYTES);
         memory.resize((long) (CONVERSION_COPIES * part.fields().size()));
+        // Not onSuccess: a listener that is added after the worker has finished would overtake it.
         return vertx.executeBlocking(() -> writer.add(part.fields().toByteArray(), part.isLast()), false)
-                .onSuccess(text -> {
+                .map(text -> {
                     text.forEach(exchange::write);
                     unfinished = part.isLast() ? null : writer;
+                    return text;
                 })
                 .onComplete(_ -> memory.close())
                 .mapEmpty();

@@ -252,9 +252,10 @@ public final class EtcdBackend implements Backend {
     }
 
     private Future<StatusResponse> position() {
-        return leader.position(number).onSuccess(told -> {
+        return leader.position(number).map(told -> {
             store.sawTerm(told.getHeader().getRaftTerm());
             told(Optional.of(told.getHeader().getRevision()));
+            return told;
         });
     }
 

@@ -32,17 +32,20 @@ final class MonotonicReads {
         long needed = newest.get();
         Future<ByteString> first = send.apply(request);
         if (!RequestMapper.isSerializable(request)) {
-            return first.onSuccess(this::responded);
+            return first.map(this::responded);
         }
         return first.compose(response -> Answers.revisionOf(response) >= needed ? first : again(request, send, needed))
-                .onSuccess(this::responded);
+                .map(this::responded);
     }
 
     /** A serializable read needs no leader. Without one, the replica serves what it has, and later reads do not wait. */
     private Future<ByteString> again(Message request, Function<Message, Future<ByteString>> send, long needed) {
         return deadline.apply(send.apply(RequestMapper.linearizable(request)))
                 // A restore may have lowered the revision.
-                .onSuccess(response -> newest.compareAndSet(needed, Answers.revisionOf(response)))
+                .map(response -> {
+                    newest.compareAndSet(needed, Answers.revisionOf(response));
+                    return response;
+                })
                 .recover(failed -> {
                     if (failed instanceof EtcdException refused && refused.error() == EtcdError.NO_LEADER) {
                         newest.compareAndSet(needed, 0);
@@ -52,10 +55,11 @@ final class MonotonicReads {
                 });
     }
 
-    private void responded(ByteString response) {
+    private ByteString responded(ByteString response) {
         long revision = Answers.revisionOf(response);
         if (revision > newest.get()) {
             newest.accumulateAndGet(revision, Math::max);
         }
+        return response;
     }
 }
