@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -403,14 +404,21 @@ public class CoordinatorNode {
     }
 
     /**
-     * Whether the members let a new cluster begin with the data format. An absent member does not count, since it would
-     * prevent the restore of every checkpoint of that format.
+     * The data format with which the members let a new cluster begin; empty while one may still respond for the first
+     * time. After {@link #SILENT_AFTER_MS} it no longer counts, since it would prevent the restore of every checkpoint of
+     * the newest format.
      */
-    private boolean mayBeginWith(int format) {
-        return members().stream()
-                .allMatch(member -> member.equals(self().toString())
-                        || peers.dataFormat(member) >= format
-                        || peers.isAbsent(member));
+    private OptionalInt firstFormat() {
+        int newest = DataDirectory.newestFormat();
+        boolean hasWaited = peers.hasAskedFor(SILENT_AFTER_MS);
+        List<Integer> formats = members().stream()
+                .filter(member -> !member.equals(self().toString()))
+                .map(peers::dataFormat)
+                .toList();
+        if (formats.contains(0) && !hasWaited) {
+            return OptionalInt.empty();
+        }
+        return OptionalInt.of(formats.stream().allMatch(format -> format == 0 || format >= newest) ? newest : 0);
     }
 
     private String httpAddress() {
@@ -428,10 +436,7 @@ public class CoordinatorNode {
             } else {
                 checkForFaults();
                 refreshPeers();
-                int newest = DataDirectory.newestFormat();
-                running.control()
-                        .coordinatorsRead(
-                                mayBeginWith(newest) ? newest : 0, membersBelow(DataDirectory.FORMAT_AT_FIRST));
+                running.control().coordinatorsRead(firstFormat(), membersBelow(DataDirectory.FORMAT_AT_FIRST));
                 running.control().tick();
                 hurrySeeding();
                 running.control().coordinatorsSilent(silentMembers());

@@ -49,6 +49,8 @@ public final class Peers {
     /** When the newest round of requests began that has ended. */
     private final AtomicLong askedMs = new AtomicLong(Long.MIN_VALUE);
 
+    private final long startedMs = nowMs();
+
     public Peers(Vertx vertx, Discovery discovery, ObjectMapper json, Access access) {
         this.discovery = discovery;
         this.json = json;
@@ -167,9 +169,9 @@ public final class Peers {
                 .orElse(0);
     }
 
-    /** Whether a node has never responded, although a round of requests has ended. */
-    public boolean isAbsent(String nodeId) {
-        return askedMs.get() != Long.MIN_VALUE && known(nodeId).isEmpty();
+    /** Whether a round of requests has ended that began at least this many milliseconds after the start. */
+    public boolean hasAskedFor(long durationMs) {
+        return askedMs.get() >= startedMs + durationMs;
     }
 
     private Optional<Known> known(String nodeId) {

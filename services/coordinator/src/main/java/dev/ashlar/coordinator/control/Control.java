@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
@@ -82,9 +83,10 @@ public final class Control {
     private long tickedMs;
 
     private boolean paused;
-    private volatile int formatOfCoordinators;
-    private volatile List<String> coordinatorsOfOldData = List.of();
     /** Empty while it is unknown. */
+    private volatile OptionalInt formatOfCoordinators = OptionalInt.empty();
+
+    private volatile List<String> coordinatorsOfOldData = List.of();
     private volatile boolean awaitsRestore;
 
     private volatile Optional<String> waitingObstacle = Optional.empty();
@@ -462,19 +464,21 @@ public final class Control {
     }
 
     private boolean isPlacementDelayed(ClusterState state) {
-        return state.presentStores().stream()
-                .filter(store -> store.presence() == Presence.UP)
-                .map(store -> store.id().name())
-                .anyMatch(delaysPlacement);
+        return formatOfCoordinators.isEmpty()
+                || state.presentStores().stream()
+                        .filter(store -> store.presence() == Presence.UP)
+                        .map(store -> store.id().name())
+                        .anyMatch(delaysPlacement);
     }
 
     /**
      * Sets what the coordinators read.
      *
-     * @param format the newest data format with which they let a new cluster begin
+     * @param format the newest data format with which they let a new cluster begin; it places no shard while
+     *     this is empty
      * @param older those that are not known to read data format 4
      */
-    public void coordinatorsRead(int format, List<String> older) {
+    public void coordinatorsRead(OptionalInt format, List<String> older) {
         formatOfCoordinators = format;
         coordinatorsOfOldData = older;
     }
@@ -485,7 +489,7 @@ public final class Control {
     private Optional<ClusterCommand> firstFormat(ClusterState state) {
         int format = state.presentStores().stream()
                 .mapToInt(StoreRecord::dataFormat)
-                .reduce(formatOfCoordinators, Math::min);
+                .reduce(formatOfCoordinators.orElse(0), Math::min);
         return format > state.meta().formatVersion()
                 ? Optional.of(new ClusterCommand.Finalize(format, wallMs.getAsLong()))
                 : Optional.empty();

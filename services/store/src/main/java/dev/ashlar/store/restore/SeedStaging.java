@@ -84,7 +84,8 @@ record SeedStaging(Seed seed, int shards, long freeBytesMin) {
     private static void checkFormat(int format, IntPredicate isAboveCluster) throws BackupException {
         if (format >= DataDirectory.FORMAT_5 && isAboveCluster.test(format)) {
             throw new BackupException("it has data format " + format
-                    + ", which not all processes of the cluster read. Run this version on all of them");
+                    + ", which not all processes of the cluster read. Run this version on all stores and"
+                    + " coordinators; `ashlar status` shows their versions");
         }
     }
 

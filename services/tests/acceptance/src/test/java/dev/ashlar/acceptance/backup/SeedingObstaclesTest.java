@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.BeforeAll;
@@ -127,7 +128,7 @@ class SeedingObstaclesTest {
 
     /** Regression: the cluster took the seed and formed with data format 1, in which it could not open its keys. */
     @Test
-    void aCoordinatorThatWasNeverHeardDoesNotDelayTheSeeding() {
+    void aCoordinatorThatWasNeverHeardDelaysTheSeedingOnlyUntilItCountsAsSilent() {
         Settings settings = (process, environment) -> {
             Settings.ETCD.apply(process, environment);
             environment.put("ASHLAR_AWAIT_RESTORE", "true");
@@ -138,10 +139,13 @@ class SeedingObstaclesTest {
             List<ServerProcess> coordinators = target.cluster().coordinators();
             coordinators.forEach(target.cluster()::awaitReady);
             coordinators.forEach(ServerProcess::kill);
+            long startedNanos = System.nanoTime();
             Stream.of(coordinators.get(0), coordinators.get(1), target.store()).forEach(ServerProcess::start);
             target.cluster().await("the cluster to wait", () -> CheckpointCluster.seedState(target.store())
                     .equals("waiting"));
 
+            assertThat(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedNanos))
+                    .isGreaterThanOrEqualTo(12);
             assertThat(target.ashlar("restore", checkpoint).ends(0)).contains("seeding the cluster");
             target.apis().http().send("GET", "/v1/kv/config/mode", "").is(200);
         }

@@ -120,6 +120,44 @@ class SeedAcrossReleasesTest {
         }
     }
 
+    @Test
+    void aCoordinatorOfTheLastReleaseHoldsBackANewCheckpointUntilItIsUpgraded(@TempDir Path directory) {
+        Path checkpoint = directory.resolve("checkpoint.backup");
+        try (LocalCluster source = LocalCluster.start("seed-mixed-source", new ClusterSize(1, 1, 1), Settings.ETCD)) {
+            Http http = new Http(source.stores().getFirst().ports().url(), "");
+            Unavailable.retry("a write", () -> http.send("PUT", "/v1/kv/a", "1").is(201));
+            AshlarCli.run(http.url(), "backup", "--checkpoint", checkpoint).ends(0);
+        }
+        try (LocalCluster cluster =
+                LocalCluster.start("seed-mixed", new ClusterSize(1, 3, 1), waiting(), started -> started.stores()
+                        .forEach(ServerProcess::kill))) {
+            ServerProcess store = cluster.stores().getFirst();
+            ServerProcess older = cluster.coordinators().getLast();
+            cluster.coordinators().forEach(cluster::awaitReady);
+            cluster.coordinators().stream().filter(each -> each != older).forEach(each -> upgrade(cluster, each));
+            upgrade(cluster, store);
+            Http http = new Http(store.ports().url(), "");
+
+            assertThat(AshlarCli.run(http.url(), "--timeout", "2m", "restore", checkpoint)
+                            .ends(3))
+                    .contains("data format 5", "all stores and coordinators");
+
+            upgrade(cluster, older);
+            cluster.await(
+                    "a restore at the new format",
+                    () -> AshlarCli.run(http.url(), "--timeout", "2m", "restore", checkpoint)
+                                    .exit()
+                            == 0);
+            assertThat(http.send("GET", "/v1/kv/a", "").is(200).body()).isEqualTo("1");
+        }
+    }
+
+    private static void upgrade(LocalCluster cluster, ServerProcess process) {
+        process.kill();
+        process.startFrom(build(false));
+        cluster.awaitReady(process);
+    }
+
     private static void restart(LocalCluster cluster, boolean isOld) {
         cluster.processes().forEach(ServerProcess::kill);
         cluster.processes().forEach(process -> process.startFrom(build(isOld)));
