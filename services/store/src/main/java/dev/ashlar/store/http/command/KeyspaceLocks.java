@@ -14,7 +14,6 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.api.AccessRoute;
-import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.http.KeyScope;
 import dev.ashlar.store.http.LeaseCalls;
@@ -184,7 +183,7 @@ public class KeyspaceLocks {
             this.lock = acquisition.lock();
             this.fence = fence;
             this.queue = queue(request, scope, lock.name());
-            this.keepsPlace = RouteSupport.flag(request, Headers.KEEP_PLACE);
+            this.keepsPlace = acquisition.keepsPlace();
             this.endNanos = System.nanoTime() + acquisition.waitMs() * 1_000_000;
             this.over = request.response().closed();
             request.response().closeHandler(gone -> {

@@ -24,17 +24,21 @@ final class LockJson {
     private static final Set<String> RELEASE = Set.of("owner");
     private static final long TTL_MS_DEFAULT = 30_000;
 
-    /** @param waitMs how long to wait while another owner holds the lock */
-    record Acquisition(KvCommand.Lock lock, long waitMs) {}
+    /**
+     * @param waitMs how long to wait while another owner holds the lock
+     * @param keepsPlace whether a waiter in a keyspace keeps its place for its next request
+     */
+    record Acquisition(KvCommand.Lock lock, long waitMs, boolean keepsPlace) {}
 
     private LockJson() {}
 
-    static Acquisition acquire(String name, byte[] body) {
+    static Acquisition acquire(String name, byte[] body, boolean keepsPlace) {
         JsonFields fields = JsonFields.parse(body, "the request", ACQUIRE);
         long ttlMs = fields.durationMs("ttl", Limits.TTL_MS_MIN, Limits.LOCK_TTL_MS_MAX, TTL_MS_DEFAULT);
         return new Acquisition(
                 new KvCommand.Lock(name, fields.text("owner"), ttlMs),
-                fields.durationMs("wait", 0, Limits.WAIT_MS_MAX, 0));
+                fields.durationMs("wait", 0, Limits.WAIT_MS_MAX, 0),
+                keepsPlace);
     }
 
     static KvCommand.Unlock release(String name, byte[] body) {

@@ -106,9 +106,7 @@ public class LockRoute {
         boolean acquire = request.method().equals(HttpMethod.POST);
         boolean release = request.method().equals(HttpMethod.DELETE);
         QueryString query = QueryString.parse(request.query(), release ? Set.of("owner") : Set.of());
-        // Other classes act on these headers. An invalid value must not pass for false.
-        RouteSupport.flag(request, Headers.KEEP_PLACE);
-        RouteSupport.flag(request, "Ashlar-Force");
+        boolean keepsPlace = RouteSupport.flag(request, Headers.KEEP_PLACE);
         Optional<FencingToken> fence = acquire || release
                 ? RouteSupport.fence(request).filter(given -> given.lock().equals(name))
                 : Optional.empty();
@@ -124,7 +122,7 @@ public class LockRoute {
                         BODY_BYTES_MAX,
                         body -> calls.guarded(request, () -> {
                             if (acquire) {
-                                acquire(request, scope, LockJson.acquire(name, body), fence);
+                                acquire(request, scope, LockJson.acquire(name, body, keepsPlace), fence);
                             } else {
                                 release(request, scope, LockJson.release(name, body), fence);
                             }

@@ -1,4 +1,4 @@
-package dev.ashlar.store.audit;
+package dev.ashlar.store.http.command;
 
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
@@ -18,6 +18,9 @@ import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.common.query.PercentDecoder;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.store.api.RouteSupport;
+import dev.ashlar.store.audit.AuditLog;
+import dev.ashlar.store.audit.KeySpan;
 
 /**
  * Records who has released the lock of another owner. A lock does not know the token that took it, so the release
@@ -28,10 +31,12 @@ class ForcedReleases {
     private static final String LOCKS = CallPath.of(HttpCall.CHANGE_LOCK).prefix();
 
     private final AuditLog audit;
+    private final RouteSupport calls;
 
     @Inject
-    ForcedReleases(AuditLog audit) {
+    ForcedReleases(AuditLog audit, RouteSupport calls) {
         this.audit = audit;
+        this.calls = calls;
     }
 
     void register(@Observes Router router) {
@@ -40,12 +45,13 @@ class ForcedReleases {
 
     private void follow(RoutingContext routing) {
         HttpServerRequest request = routing.request();
-        if ("true".equals(request.getHeader("Ashlar-Force"))
-                && KeyspacePath.plain(request.path()).startsWith(LOCKS)) {
-            Actor actor = audit.actor(request);
-            routing.addHeadersEndHandler(_ -> record(request, actor));
-        }
-        routing.next();
+        calls.guarded(request, () -> {
+            if (KeyspacePath.plain(request.path()).startsWith(LOCKS) && RouteSupport.flag(request, "Ashlar-Force")) {
+                Actor actor = audit.actor(request);
+                routing.addHeadersEndHandler(_ -> record(request, actor));
+            }
+            routing.next();
+        });
     }
 
     private void record(HttpServerRequest request, Actor actor) {
