@@ -3008,7 +3008,8 @@ components:
       name: Ashlar-Lease
       in: header
       description: "With Ashlar-Fencing in a keyspace, the lease of the lock; refused\
-        \ unless it is held under that lease"
+        \ unless it is held under that lease. Without Ashlar-Fencing, the call gets\
+        \ 400"
       schema:
         $ref: "#/components/schemas/LeaseId"
   headers:

@@ -901,7 +901,9 @@ components:
     fencingLease:
       name: Ashlar-Lease
       in: header
-      description: With Ashlar-Fencing in a keyspace, the lease of the lock; refused unless it is held under that lease
+      description: >-
+        With Ashlar-Fencing in a keyspace, the lease of the lock; refused unless it is held under that lease. Without
+        Ashlar-Fencing, the call gets 400
       schema: {$ref: '#/components/schemas/LeaseId'}
   headers:
     revision:
