@@ -89,6 +89,23 @@ class RestoreCountTest {
         }
     }
 
+    @Test
+    void theJobRepeatsARestoreWhoseCountCouldNotBeChecked() throws IOException {
+        try (CheckpointCluster target = CheckpointCluster.waiting("count-unchecked-job", SIZE);
+                RestoreProxy proxy = new RestoreProxy(target.store().ports().url())) {
+            proxy.undercount("team");
+            Map<String, String> withoutScratch = new HashMap<>(environment(proxy));
+            withoutScratch.put("ASHLAR_SORT_DIR", directory.resolve("absent").toString());
+
+            assertThat(AshlarCli.runJob(withoutScratch, "restore", checkpoint).ends(3))
+                    .contains("repeat the restore");
+            checkKeys(target, 503);
+
+            AshlarCli.runJob(target.environment(), "restore", checkpoint).ends(0);
+            checkKeys(target, 200);
+        }
+    }
+
     /** Regression: the key that records the restore counted in place of the missing one. */
     @Test
     void theJobsRecordHidesNoMissingKey() throws IOException {
