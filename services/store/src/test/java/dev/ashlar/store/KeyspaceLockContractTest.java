@@ -15,6 +15,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quarkus.test.common.QuarkusTestResource;
 import io.quarkus.test.junit.QuarkusTest;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.store.kv.row.LockKeys;
@@ -25,6 +26,7 @@ import static org.awaitility.Awaitility.await;
 /** The {@link LockContract} in a named keyspace, and what only a keyspace's locks have: a queue, keys and leases. */
 @QuarkusTest
 @QuarkusTestResource(OneStoreCluster.class)
+@Tag("slow")
 class KeyspaceLockContractTest extends LockContract {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String HOUR = ",\"ttl\":\"1h\"";

@@ -15,6 +15,7 @@ import io.quarkus.test.common.QuarkusTestResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.Router;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.store.api.RouteSupport;
@@ -58,6 +59,7 @@ class ScanContractTest extends Contract {
      * memory.
      */
     @Test
+    @Tag("slow")
     void aStreamGivesEveryKeyOnceInOrderToAClientThatLagsAndCatchesUp() throws Exception {
         List<String> expected = fill("lag/");
         try (Socket socket = new Socket(base.getHost(), base.getPort())) {

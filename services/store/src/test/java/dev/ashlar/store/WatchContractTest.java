@@ -15,6 +15,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quarkus.test.common.QuarkusTestResource;
 import io.quarkus.test.junit.QuarkusTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -112,6 +113,7 @@ class WatchContractTest extends Contract {
     }
 
     @Test
+    @Tag("slow")
     void anIdleWatchHearsAHeartbeatWithItsPosition() throws Exception {
         try (EventReader watch = watch("prefix=w3/", "")) {
             String opened = watch.nextBlock().id();

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +123,7 @@ class BootstrapTableTest {
 
     /** Three processes ask, decide, crash and restart in any order; they keep their disks. */
     @Test
+    @Tag("slow")
     void crashesNeverFormTwoGroups() {
         for (long seed = 0; seed < 20_000; seed++) {
             Random random = new Random(seed);

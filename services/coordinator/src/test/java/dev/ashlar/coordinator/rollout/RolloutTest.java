@@ -7,6 +7,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -518,6 +519,7 @@ class RolloutTest {
     }
 
     @Test
+    @Tag("slow")
     void seededHistoriesKeepBadRevisionsToOnePodAndEndAsGitSays() {
         for (int seed = 0; seed < 300; seed++) {
             ModelSet model = new ModelSet();

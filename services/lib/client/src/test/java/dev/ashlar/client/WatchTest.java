@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.FutureTask;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ class WatchTest {
 
     @ParameterizedTest
     @ValueSource(ints = {200, 401, 403, 404, 500, 502, 504})
+    @Tag("slow")
     void resumesAfterTheErrorOfAProxy(int status) throws InterruptedException {
         store.answers(200, OPEN)
                 .answers(status, "<html>Gateway</html>", "Content-Type", "text/html")

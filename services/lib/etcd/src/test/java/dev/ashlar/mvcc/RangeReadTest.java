@@ -10,6 +10,7 @@ import java.util.function.LongSupplier;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -86,6 +87,7 @@ class RangeReadTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNRECOGNIZED")
+    @Tag("slow")
     void aReadKeepsOnlyTheKeysOfItsLimit(SortTarget target) throws IOException {
         for (long revision : List.of(0, KEYS + 500)) {
             List<KeyValue> keys =

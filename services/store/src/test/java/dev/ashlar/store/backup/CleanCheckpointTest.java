@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Every planted secret contains {@code SECRET}, as part of a key's name or of a value. */
+@Tag("slow")
 class CleanCheckpointTest {
     private static final long NOW_MS = 1_800_000_000_000L;
     private static final KeyspaceRef TEAM = new KeyspaceRef(1, true);

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ class ColdReadsTest {
         "ROWS_OF_BACKUP, true, 4.6",
         "PAGED_LIST, true, 4.6"
     })
+    @Tag("slow")
     void eachBlockIsReadAboutOnceForEachPage(Reader reader, boolean isScattered, double amplificationMax)
             throws Exception {
         try (KvFixture kv = new KvFixture()) {

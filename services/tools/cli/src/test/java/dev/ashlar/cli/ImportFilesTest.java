@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -571,6 +572,7 @@ class ImportFilesTest {
     }
 
     @Test
+    @Tag("slow")
     void flatteningHasLimits() throws IOException {
         StringBuilder aliases = new StringBuilder("a0: &a0 [x, x, x, x]\n");
         StringBuilder chain = new StringBuilder("a0: &a0 [x]\n");

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,6 +122,7 @@ class TokenCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void aWatchOutlastsACommandThatFailsOrKeepsAnExpiredToken() {
         store.answers(200, "id: c1\nevent: open\ndata: {}\n\nevent: refused\ndata: {\"code\":\"unauthenticated\"}\n\n")
                 .refuses(401, "unauthenticated", "expired");

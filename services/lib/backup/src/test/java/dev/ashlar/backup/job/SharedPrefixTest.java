@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import com.sun.net.httpserver.HttpServer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +81,7 @@ class SharedPrefixTest {
 
     /** Regression: after a loss of all volumes, seven nights deleted the lost cluster's backups. */
     @Test
+    @Tag("slow")
     void aClusterThatBeganEmptyRotatesOnlyItsOwnBackups() throws IOException {
         given("a1 a2", "a1 a2");
 

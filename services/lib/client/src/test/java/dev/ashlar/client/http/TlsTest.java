@@ -17,6 +17,7 @@ import javax.net.ssl.SSLContext;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,7 @@ class TlsTest {
     @ParameterizedTest
     @CsvSource({"-3d, true, has expired", "+3d, true, is not valid yet", "-1d, false, is from a CA that is not trusted"
     })
+    @Tag("slow")
     void onlyAnUnknownCaIsBlamed(String start, boolean knowsCa, String reason) throws Exception {
         keytool("-genkeypair -keyalg EC -alias ca -dname CN=ca -ext bc:c -startdate -9d");
         keytool("-exportcert -alias ca -rfc -file ca.crt");

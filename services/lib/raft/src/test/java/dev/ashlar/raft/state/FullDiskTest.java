@@ -10,6 +10,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -50,6 +51,7 @@ class FullDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void readsContinueAndTheRefusedTurnIsWrittenWhenThereIsSpace() throws Exception {
         Register register = fixture.open("state");
         turn(register, 1, "kept=yes");
