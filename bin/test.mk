@@ -32,13 +32,14 @@ GATES_STAMP := target/gates.stamp
 CHANGED_SINCE_GATES = $(shell find pom.xml services -name target -prune -o -type f \( -name pom.xml -o -path '*/src/*' \) -newer $(GATES_STAMP) -print)
 REUSES_BUILD = $(and $(GATES),$(wildcard $(GATES_STAMP)),$(if $(CHANGED_SINCE_GATES),,1))
 
-# The store's tests outlast those of all other modules, so FORKS of its classes run at the same time.
+# The store's tests outlast those of all other modules, so FORKS of its classes run at the same time. With only two
+# modules at a time, it would begin last and run alone.
 test-default: TESTS = SmokeTest,LinksTest
 test-default: jdk
 	$(CLEAR_REPORTS)
 	@rm -f $(GATES_STAMP)
 	$(if $(GATES),$(CLEAR_CLASSES))
-	@$(MVN) -T2 $(if $(GATES),,-Dquick) verify -Dacceptance.skip=true -Dstore.forks=$(FORKS) -DexcludedGroups=slow $(FEW_SEEDS) && \
+	@$(MVN) $(if $(GATES),-T2,-T3 -Dquick) verify -Dacceptance.skip=true -Dstore.forks=$(FORKS) -DexcludedGroups=slow $(FEW_SEEDS) && \
 	  mkdir -p target && touch $(STAMP) $(if $(GATES),$(GATES_STAMP)) && $(call tagged,none()); status=$$?; echo; bin/test-summary; \
 	  echo; echo 'Left out: $(if $(GATES),,quality gates$(comma) )slow tests, most seeds and cluster tests, scripts, manifests. Run: make test SUITE=all'; \
 	  exit $$status
