@@ -177,7 +177,7 @@ class CiTest {
         String make = "env -i \"PATH=$PATH\" make -n MVN=mvn "; // without the variables of the calling suite
         String withGates = "mvn -T2 +verify";
 
-        assertThat(script(make + "test").text()).contains("mvn -T2 -Dquick verify");
+        assertThat(script(make + "test").text()).contains("mvn -T3 -Dquick verify");
         assertThat(script(make + "test GATES=1").text()).containsPattern(withGates);
         assertThat(script(make + "test-modules GATES=1").text()).containsPattern(withGates);
 
