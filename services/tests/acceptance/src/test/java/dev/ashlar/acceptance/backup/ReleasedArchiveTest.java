@@ -14,8 +14,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.ZipEntry;
@@ -236,15 +234,12 @@ class ReleasedArchiveTest {
         AshlarCli.runJob(environment, "recover", "--from", url, "--at", "latest", "--checkpoint", cleaned)
                 .ends(0);
 
-        assertThat(tableFiles(ofJob)).isNotEmpty().isEqualTo(tableFiles(cleaned));
-    }
-
-    /** The cleaning rewrites every table file, and so changes its name. */
-    private static List<String> tableFiles(Path checkpoint) throws IOException {
-        return Pattern.compile("\\d{6}\\.sst")
-                .matcher(Files.readString(checkpoint, StandardCharsets.ISO_8859_1))
-                .results()
-                .map(MatchResult::group)
-                .toList();
+        // The archive has keys below app/, and their deletion. Compression keeps the first occurrence of a text.
+        for (Path checkpoint : List.of(ofJob, cleaned)) {
+            assertThat(checkpoint)
+                    .content(StandardCharsets.ISO_8859_1)
+                    .contains("overwritten")
+                    .doesNotContain("app/", "value 0");
+        }
     }
 }

@@ -68,7 +68,7 @@ class MigrateProgramsTest {
                 goesOn.run();
                 seenAtEtcd = server.versions.size();
                 goesOn.run();
-                long start = cutOver(migration, endpoint, cluster.stores().getLast());
+                long start = cutOver(migration, endpoint, cluster.stores().getLast(), etcd);
                 int before = server.created.size();
                 cluster.await("the next object", () -> server.created.size() > before);
                 printSince(start, "until kube-apiserver wrote again");
@@ -117,7 +117,7 @@ class MigrateProgramsTest {
             try (RunningMigration migration =
                     new RunningMigration(directory, cluster.stores().getFirst(), etcd)) {
                 migration.awaitReady();
-                long start = cutOver(migration, endpoint, store);
+                long start = cutOver(migration, endpoint, store, etcd);
                 long before = first.renewals();
                 cluster.await("a renewal of the lock", () -> first.renewals() > before);
                 printSince(start, "until Patroni renewed its lock");
@@ -137,11 +137,18 @@ class MigrateProgramsTest {
     }
 
     /** Returns when the writers were cut off, by {@link System#nanoTime}. */
-    private static long cutOver(RunningMigration migration, EndpointSwitch endpoint, ServerProcess store)
+    private long cutOver(RunningMigration migration, EndpointSwitch endpoint, ServerProcess store, StockEtcd etcd)
             throws Exception {
         long start = System.nanoTime();
         endpoint.cutOff();
-        assertThat(migration.cutOver()).as(migration.output()).isZero();
+        if (migration.cutOver() != 0) {
+            // etcd can commit a write after its connection is closed. The operator then repeats the command.
+            assertThat(migration.output()).contains("etcd has moved on", "Repeat the command");
+            try (RunningMigration again = new RunningMigration(directory, store, etcd)) {
+                again.awaitReady();
+                assertThat(again.cutOver()).as(again.output()).isZero();
+            }
+        }
         endpoint.leadTo(store.etcdPort());
         printSince(start, "without a store");
         return start;
