@@ -22,7 +22,7 @@ from clusters import Ashlar, Cluster, Etcd
 
 ROW = "{:10} {:7} {:>9} {:>6} {:>6} {:>10} {:>5} {:>10} {:>6} {:>10}  {}"
 ALONE_S = 3
-# In docs/benchmarks.md, this is three times the longest quiet request on Ashlar, and half of that on etcd.
+# On a fast machine, this is three times the longest quiet request on Ashlar, and half of that on etcd.
 DELAY_MS_MAX = 1500
 
 
